@@ -39,6 +39,7 @@ const struct side_program side_programs[] = {
         .rights = GATEWAY_RIGHTS | API_AFTN_GATEWAY | API_AFTN,
         GATEWAY_REQUESTS({"GET", "/v1/objects", "class", "aftn-gateway|aftn-user"},
                          {"GET", "/v1/queue", "filter"},
+                         {"GET", "/v1/route"},
                          {"GET", "/v1/aftn/editions"},
                          {"GET", "/v1/aftn/rows"},
                          {"POST", "/v1/aftn/poll"},

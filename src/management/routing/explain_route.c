@@ -2,7 +2,9 @@
 /* Implements /v1/route, which explains how a message to an address would be routed, including every
  * candidate connector and every redirection. No message is sent. */
 #include "base/error.h"
+#include "conf/directory/index/parties.h"
 #include "conf/directory/rules/rules.h"
+#include "ipm/types/ats.h"
 #include "management/common/forecast_text.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"
@@ -180,6 +182,25 @@ static void add_edition(const struct route_request *q, json_t *json)
         json_object_set_new(json, "edition", edition ? json_string(edition->dn) : json_null());
 }
 
+static int add_originator_check(const struct route_request *q, json_t *json)
+{
+    const struct directory *directory = mta_directory(q->lookups.mta);
+    const struct mta_route_question *question = &q->question;
+    const struct conf_object *source =
+        question->from ? directory_find(directory, question->from) : NULL;
+    struct conf_sender memory = {.key = NULL};
+    int found;
+
+    if (!source || !question->sent_as || !conf_count(source, "originators"))
+        return X4_OK;
+    found = conf_has_sender(directory, source, "originators",
+                            &question->sent_as->originator.address, &memory);
+    conf_sender_free(&memory);
+    if (found == 0)
+        json_object_set_new(json, "originator-refused", json_true());
+    return found < 0 ? found : X4_OK;
+}
+
 /* *out stays NULL if the store must be read first. */
 static int try_answer(struct route_request *q, struct arena *arena, json_t **out)
 {
@@ -194,9 +215,11 @@ static int try_answer(struct route_request *q, struct arena *arena, json_t **out
         return error;
     *out = answer_json(mta, q->address, &q->parsed.address, &followed);
     add_edition(q, *out);
+    if (!followed.route.no_route && followed.route.chosen >= 0)
+        json_object_set_new(*out, "sending", json_boolean(followed.route.is_sending));
     if (q->wants_forecast)
         json_object_set_new(*out, "forecast", forecast_json(mta_directory(mta), &forecast, arena));
-    return *out ? X4_OK : X4_ENOMEM;
+    return *out ? add_originator_check(q, *out) : X4_ENOMEM;
 }
 
 static void answer(void *route_request, int error)
@@ -214,12 +237,26 @@ static void answer(void *route_request, int error)
     arena_init(&arena, MTA_FORECAST_ARENA);
     error = try_answer(q, &arena, &json);
     arena_free(&arena);
-    if (error)
+    if (error) {
+        json_decref(json);
         task_refuse(q, X4_ENOMEM, "out of memory");
-    else if (json)
+    } else if (json) {
         task_answer(q, json);
-    else
+    } else {
         mta_lookups_fetch(&q->lookups, answer, q);
+    }
+}
+
+/* With an originator and a size, the question then has everything that a mail rule can test. */
+static void simulate_ats_message(struct route_request *q, const char *indicator)
+{
+    const enum ats_priority priority = ats_priority_find(slice_str(indicator));
+
+    q->sent_as.priority = ats_priorities[priority].transfer;
+    q->sent_as.content_type =
+        (struct mts_content_type){.which = MTS_CONTENT_BUILT_IN, .built_in = MTS_CONTENT_P22};
+    q->question.is_distress = priority == ATS_SS;
+    q->question.is_fully_specified = q->question.sent_as && q->question.content_len;
 }
 
 void control_route(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -247,6 +284,8 @@ void control_route(void *ctx, const struct admin_query *query, struct admin_repl
                                               (uint64_t)admin_query_int(query, "size", 0),
                                               from.text ? &q->sent_as : NULL};
     q->question.at_ms = at_ms;
+    if (admin_query_text(query, "ats-priority"))
+        simulate_ats_message(q, admin_query_text(query, "ats-priority"));
     q->wants_forecast = admin_query_flag(query, "forecast");
     if (!q->address)
         task_refuse(q, X4_ENOMEM, "out of memory");

@@ -192,6 +192,7 @@ static int begin_search(struct mta *mta, const struct mta_route_question *q, str
         .redirectors = q->redirectors,
         .source = q->from ? q->from : "",
         .size = q->content_len,
+        .is_distress = q->is_distress,
         .destination = &s->destination,
         .route_query = {
             .to = q->to, .from = "", .exclude = "", .stand_in = q->stand_in, .at_ms = q->at_ms}};

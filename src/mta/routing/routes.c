@@ -446,6 +446,8 @@ static void explain_row(const struct explaining *e, const struct route_reason *r
     c.activation = mta_candidate_activation(c.queue, c.hop);
     shown->why =
         arena_printf(e->arena, "%s%s", r->text, explain_state(&c, mta_wall(e->mta), e->arena));
+    if (c.queue == e->best.queue)
+        out->is_sending = mta_candidate_works(&c);
     if (out->mailbox)
         shown->passed_over = "the address belongs to a local mailbox";
     else if (c.queue == e->best.queue)

@@ -29,6 +29,8 @@ CALL(GET, "/v1/route", VIEW, NONE, JSON, route, HERE(ALWAYS),
             {"source", "string", "DN of the inbound connector to simulate"},
             {"originator", "string", "sender address to check against delivery restrictions"},
             {"size", "integer", "content size to simulate, in bytes"},
+            {"ats-priority", "string", "simulate an ATS message without a security label",
+             .words = "SS|DD|FF|GG|KK"},
             {"forecast", "boolean", "also follow the mail to list members, and follow its copies"},
             {"at", "string", "use the AFTN tables valid at this time, e.g. 2030-01-17"}))
 CALL(GET, "/v1/rules", VIEW, NONE, JSON, rules, AT(AVAILABLE_NODES, rules, ALWAYS),

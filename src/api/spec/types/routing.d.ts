@@ -78,6 +78,13 @@ declare namespace Api {
     chosen: Dn | null;
     list?: Dn;
     mailbox?: Dn;
+    /** Only if a connector is chosen: false if it is paused, closed or failing. */
+    sending?: boolean;
+    /**
+     * True if the originator is not among the `originators` of the connector `source`. The message
+     * would then be rejected before it is routed.
+     */
+    'originator-refused'?: boolean;
     /** What happens to the mail if the chosen connector fails, as a sentence. */
     outage?: string;
     /** The less specific route that takes the mail, because the chosen connector cannot send. */
