@@ -3,6 +3,7 @@
  * and never run, so that scripts cannot come to depend on a guess. */
 #include "cli/options/guess.h"
 
+#include "base/shell_word.h"
 #include "base/words.h"
 #include "cli/output/answer.h"
 #include "os/terminal/terminal.h"

@@ -3,6 +3,7 @@
 #include "cli/output/answer.h"
 
 #include "base/duration.h"
+#include "base/shell_word.h"
 #include "os/clock/clock.h"
 #include "os/terminal/terminal.h"
 
@@ -134,23 +135,6 @@ void print_advice(const char *text)
 void suggest_with_socket(const char *path)
 {
     suggested_socket = path;
-}
-
-/* Names and addresses come from strangers, and must stay one word when the line is pasted. */
-void put_shell_word(const char *word, struct buf *out)
-{
-    static const char plain[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,:/@=+";
-    const bool is_plain = *word && !word[strspn(word, plain)];
-
-    buf_text(out, is_plain ? " " : " '");
-    for (; *word; word++) {
-        if (*word == '\'')
-            buf_text(out, "'\\''");
-        else
-            buf_u8(out, (uint8_t)*word);
-    }
-    buf_text(out, is_plain ? "" : "'");
 }
 
 /* A command is never wrapped, because a line break would end it. Nor does it go through

@@ -33,8 +33,6 @@ void suggest_command(const char *why, ...) __attribute__((sentinel));
 void suggest_shell(const char *before, const char *word, const char *after);
 /* Adds the control socket to all suggested commands, for when it is not the default socket. */
 void suggest_with_socket(const char *path);
-/* Appends a space and the word, quoted for the shell if necessary. */
-void put_shell_word(const char *word, struct buf *out);
 
 /* Returns the plural suffix "s", or "" if count is 1. */
 const char *plural_s(long long count);

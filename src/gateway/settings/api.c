@@ -222,6 +222,33 @@ int api_preview_route(struct api *api, const struct api_question *q, struct why 
     return result;
 }
 
+int api_route_ats_message(struct api *api, const struct api_question *q,
+                          struct api_ats_message message, json_t **answer)
+{
+    char target[sizeof("/v1/route?ats-priority=SS&size=18446744073709551615")];
+    struct buf to, from;
+    struct why why;
+    int error = X4_ENOMEM;
+
+    snprintf(target, sizeof(target), "/v1/route?ats-priority=%.*s&size=%zu",
+             SLICE_ARG(message.priority), message.size);
+    buf_init(&to, LIMIT_ORADDR_TEXT);
+    buf_init(&from, LIMIT_ORADDR_TEXT);
+    or_address_print(q->recipient, OR_TEXT_B, &to);
+    or_address_print(q->originator, OR_TEXT_B, &from);
+    if (buf_cstr(&to) && buf_cstr(&from)) {
+        const struct api_request request = {"GET", target,
+                                            .parameters = {{"address", buf_cstr(&to)},
+                                                           {"originator", buf_cstr(&from)},
+                                                           {"source", q->connector}}};
+
+        error = get(api, request, answer, &why);
+    }
+    buf_free(&to);
+    buf_free(&from);
+    return error;
+}
+
 int api_is_local(struct api *api, const struct or_address *address, bool *is_local, struct why *why)
 {
     json_t *answer = NULL;

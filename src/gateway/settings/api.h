@@ -26,6 +26,11 @@ struct api_question {
     bool may_recall;
 };
 
+struct api_ats_message {
+    struct slice priority;
+    size_t size;
+};
+
 enum api_route_outcome {
     API_DELIVERABLE,
     API_UNKNOWN,
@@ -39,6 +44,10 @@ enum api_route_outcome {
 /* Asks what x400d would do now with a message for this recipient, assuming that the message may be
  * redirected to the default recipient. Returns an enum api_route_outcome, or an error. */
 int api_preview_route(struct api *api, const struct api_question *question, struct why *why);
+/* Asks how x400d would route an ATS message with this priority indicator and content size. The
+ * answer is the API's type RouteAnswer. */
+int api_route_ats_message(struct api *api, const struct api_question *question,
+                          struct api_ats_message message, json_t **answer);
 /* Asks whether a mailbox or a list of x400d has this address. */
 int api_is_local(struct api *api, const struct or_address *address, bool *is_local,
                  struct why *why);

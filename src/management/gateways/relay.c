@@ -148,6 +148,23 @@ const char *gateways_aftn_node(struct control *c, const char *name)
     return find_named(c, name, &k) == 1 ? x4_json_text_or(k->best, "node", "") : "";
 }
 
+/* Each gateway numbers its own cases and entries, so naming only one of them would mislead. */
+static void refuse_ambiguous(struct control *c, struct admin_reply *reply)
+{
+    const struct gateways *all = gateways_current(c);
+    struct buf names;
+
+    buf_init(&names, CHANNEL_MAX);
+    for (size_t i = 0; i < all->count; i++) {
+        if (all->known[i]->class_id == CONF_AFTN_GATEWAY)
+            buf_printf(&names, "%s%s", names.len ? ", " : "", conf_dn_leaf(all->known[i]->dn));
+    }
+    admin_reply_error(reply, X4_EINVAL,
+                      "gateway: several AFTN gateways are configured; specify one of %.*s",
+                      SLICE_ARG(buf_view(&names)));
+    buf_free(&names);
+}
+
 /* Returns NULL after an error reply. */
 static struct known_gateway *meant(struct control *c, const struct admin_query *query,
                                    struct admin_reply *reply)
@@ -162,9 +179,7 @@ static struct known_gateway *meant(struct control *c, const struct admin_query *
         admin_reply_error(reply, X4_ENOTFOUND,
                           "this MTA has no AFTN gateway; to create one, run x400ctl aftn setup");
     else if (count > 1)
-        admin_reply_error(reply, X4_EINVAL,
-                          "gateway: several AFTN gateways are configured; specify one, such as %s",
-                          conf_dn_leaf(k->dn));
+        refuse_ambiguous(c, reply);
     else if (!c->admin)
         admin_reply_error(reply, X4_EBUSY, "the MTA is stopping");
     else

@@ -138,6 +138,7 @@ int main(int argc, char **argv)
                                              .fault = position_fault,
                                              .doubt = position_doubt,
                                              .limit_doubt = position_limit_doubt,
+                                             .renew_doubt = position_renew_doubt,
                                              .close_doubt = position_close_doubt,
                                              .is_withdrawn = passage_is_withdrawn,
                                              .sent = passage_note_sent,

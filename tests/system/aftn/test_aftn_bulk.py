@@ -92,9 +92,9 @@ def test_an_action_skips_distress_and_unsuitable_cases(circuit):
         assert len(Api(x.mta).get('/v1/aftn/cases', filter=text)['items']) == count, text
     assert 'no open case matches' in x.mta.run('aftn', 'act', 'close', '--filter', 'kind=unconfimed')[2]
     status, out, _ = x.mta.run('aftn', 'act', 'forget', '--filter', 'since:-1h')
-    assert status == 1 and out.startswith('0 cases') and 'offers only again, correct' in out
+    assert status == 1 and out.startswith('0 cases') and 'offers only correct, tell-originator' in out
     status, out, _ = x.mta.run('aftn', 'act', 'again', '--filter', 'from:QQAAFTAB')
-    assert status == 1 and 'failed: QQAAFTAB has no mapping' in out
+    assert status == 1 and 'skipped: QQAAFTAB has no mapping' in out
 
     status, out, _ = x.mta.run('aftn', 'act', 'correct', '--from', 'BAAAFTAA', '--to', 'IUTAMHAA',
                                '--filter', 'since:-1h')

@@ -46,7 +46,7 @@ def cases(x, kind='not-received'):
 
 def listed(x, kind='not-received'):
     [case] = wait_for(lambda: cases(x, kind), 'the case')
-    return [int(number) for number in re.findall(r'IBA(\d+)', case['text'].split('repeated:')[1])]
+    return [int(number) for number in re.findall(r'IBA(\d+)', case['text'].partition('repeated:')[2])]
 
 
 def act(x, action, kind='not-received'):
@@ -125,8 +125,9 @@ def test_silence_before_the_first_check_diverts_mail_unless_the_centre_often_pau
     expect_diversion(site)
     say(x, Message('INWARD 2'), 3 if is_line_dead else 2)
     site.wait_recovery()
+    wait_for(lambda: not cases(x, 'silence'), 'the first case is closed')
     x.calendar.advance(23 * MINUTE)
-    wait_for(lambda: len(cases(x, 'silence')) == 2, 'the second case')
+    wait_for(lambda: cases(x, 'silence'), 'the second case')
     if is_line_dead:
         expect_diversion(site)
     else:
@@ -149,7 +150,7 @@ def begin_outage(circuit, kind):
     return site, lost
 
 
-@pytest.mark.parametrize('kind, action', [('silence', 'confirm'), ('not-received', 'again')])
+@pytest.mark.parametrize('kind, action', [('silence', 'give-up'), ('not-received', 'again')])
 def test_losses_after_a_case_was_closed_get_a_new_case(circuit, kind, action):
     site, lost = begin_outage(circuit, kind)
     x = site.x
@@ -157,9 +158,11 @@ def test_losses_after_a_case_was_closed_get_a_new_case(circuit, kind, action):
     later = [site.send(), *(lost if action == 'again' else [])]
     wait_for(lambda: str(site.discarded).count('PLAN') == len(lost + later), 'they are lost too')
     site.wait_reports()
+    wait_for(lambda: len(listed(x, 'in-doubt')) == len(later), 'they are listed while the outage lasts')
     del x.centre.keep  # This centre requests no missing numbers.
     x.calendar.advance(41 * MINUTE)
     say(x, CHECK)
+    site.wait_recovery()
     assert len(listed(x, 'in-doubt')) == len(later)
     act(x, 'again', 'in-doubt')
     wait_for(lambda: sorted(site.arrived()[1:]) == sorted(later), 'they are repeated')
@@ -261,9 +264,7 @@ def test_messages_that_the_centre_requests_leave_the_list(circuit):
     repair(site)
     site.send()  # Without an alternate, mail still takes the circuit.
     site.wait_arrival(lost[-1])
-    assert listed(x) == []
-    act(x, 'confirm')
-    assert not x.cases()
+    wait_for(lambda: not x.cases(), 'the alarm ends with its list')
 
 
 def test_a_backlog_on_a_slow_line_raises_nothing_until_it_stops_moving(circuit):

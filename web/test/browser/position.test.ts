@@ -261,3 +261,41 @@ test('a message through a neighbour is shown as the AFTN would carry it', async 
   await ada.field('Text').fill('wet 50%');
   await ada.sees(ada.role('region', 'Preview if relayed to the AFTN').getByText(/WET 50\?/));
 });
+
+test('a silence lists its messages, and withholds what cannot work', async (world) => {
+  const { mta, gateway, admin } = await world.aftn({ checkInterval: 3 });
+  gateway.arrive('GG IUTAMHAA', '181030 BAAAFTAA', 'LAST HEARD');
+  await until('the gateway has it', async () => {
+    const [channel] = await mta.api<Api.Gateway[]>('GET /v1/aftn/channels');
+    return channel?.channel?.in.last;
+  });
+  for (const [priority, filed] of [
+    ['FF', '181031'],
+    ['SS', '181032'],
+  ]) {
+    const draft = { priority, 'filing-time': filed, originator: 'IUTAMHAA', text: 'LOST' };
+    await mta.api('POST /v1/aftn/orders', {
+      action: 'write',
+      draft: { ...draft, addressees: 'BAAAFTAA' },
+    });
+  }
+  const ada = await world.signIn(admin, 'ada');
+  await until('the case lists both', async () => {
+    const { items } = await mta.api<{ items: Api.AftnCase[] }>('GET /v1/aftn/cases');
+    return items.some((c) => c.listed?.total === 2);
+  });
+  await ada.open('/aftn/G1/cases');
+  await ada.click(ada.row(/DISTRESS \(SS\) IS IN DOUBT/));
+  await ada.sees('2 messages in doubt');
+  assert.match(await ada.role('grid', 'Messages in doubt').innerText(), /SS.*181032.*FF.*181031/s);
+  await ada.sees(/“Send the messages again” is not possible now: the centre is silent/);
+  await ada.sees(/no alternate route to BAAAFTAA/);
+  await ada.check('aftn-in-doubt');
+  await ada.click('Confirm');
+  await ada.sees(/ada has confirmed it/);
+
+  await ada.click('Abandon the listed messages…');
+  await ada.sees('2 listed messages will not be sent again, including 1 distress message');
+  await ada.click('Abandon');
+  await ada.sees('ada has abandoned 2 messages');
+});

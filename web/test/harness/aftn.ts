@@ -46,7 +46,7 @@ export class AftnGateway {
     return this;
   }
 
-  async start(): Promise<this> {
+  async start(checkInterval = 0): Promise<this> {
     const { mta } = this;
     const settings = {
       state: `${this.directory}/aftn`,
@@ -58,7 +58,8 @@ export class AftnGateway {
       'circuit-in': 'BIA',
       'circuit-out': 'IBA',
       'centre-address': 'BAAAYFYX',
-      'check-interval': 0,
+      'check-interval': checkInterval,
+      'check-tolerance': 0,
       'p1-listen': `${this.address}:${this.port}`,
       mta: `${mta.address}:${mta.port}`,
       'remote-mta-name': mta.mtaName,

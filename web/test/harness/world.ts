@@ -38,14 +38,14 @@ export class World {
   }
 
   /** An MTA with a gateway to the AFTN. */
-  async aftn({ withSpare = false } = {}) {
+  async aftn({ withSpare = false, checkInterval = 0 } = {}) {
     const london = await this.mta('London');
     const gateway = await new AftnGateway(london, 'G1', 'IUTAYFYG').seed();
     const spare = new AftnGateway(london, 'G2', 'IUTAYFYH');
     if (withSpare) await spare.seed();
     this.daemons.push(gateway, spare);
     await london.start();
-    await gateway.start();
+    await gateway.start(checkInterval);
     if (withSpare) await spare.start();
     return { mta: london, gateway, spare, admin: await this.console(london) };
   }

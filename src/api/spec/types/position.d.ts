@@ -121,6 +121,24 @@ declare namespace Api {
     draft?: AftnDraft;
   }
 
+  /** An action that applies, but cannot work at present. */
+  interface AftnUnavailable {
+    action: string;
+    label: string;
+    reason: string;
+  }
+
+  /** The messages that a failing circuit may have lost. */
+  interface AftnListed {
+    /** The text of the case without the list. */
+    cause: string;
+    total: Integer;
+    /** How many of the messages have the priority SS. */
+    distress: Integer;
+    /** The first 100 messages: distress first, and otherwise in the order of sending. */
+    messages: AftnEntry[];
+  }
+
   interface AftnCase {
     case: Id;
     'time-ms': Instant;
@@ -139,6 +157,9 @@ declare namespace Api {
     message?: AftnEntry;
     /** Only in the list of cases: the actions that may be applied to many cases at once. */
     'bulk-actions'?: AftnAction[];
+    unavailable?: AftnUnavailable[];
+    /** Only for an open case that lists messages in doubt. */
+    listed?: AftnListed;
     closed?: { 'time-ms': Instant; by: string; how: string };
   }
 
@@ -167,6 +188,7 @@ declare namespace Api {
     related: AftnEntry[];
     cases: AftnCase[];
     actions: AftnAction[];
+    unavailable?: AftnUnavailable[];
   }
 
   interface AftnOrder {

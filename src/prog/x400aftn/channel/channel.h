@@ -66,6 +66,9 @@ struct channel_user {
     int (*doubt)(const struct gateway *g, enum channel_fault fault, struct journal_span span,
                  const char *words, int64_t *case_id);
     int (*limit_doubt)(const struct gateway *g, int64_t case_id, int64_t last);
+    /* While the outage lasts: if the case has been closed and later messages are in doubt, opens
+     * another case for them, and updates *case_id. */
+    int (*renew_doubt)(const struct gateway *g, int64_t *case_id);
     int (*close_doubt)(const struct gateway *g, int64_t case_id, const char *how);
     /* Returns true if the MTA has since bounced or deleted this entry's message, and false if that
      * is unknown. It may block. */
@@ -149,6 +152,8 @@ struct channel_status channel_status(struct channel *c);
 const char *channel_blockage(const struct channel *c, const struct channel_status *status);
 /* Returns why mail should avoid the circuit even if it is up, or NULL. */
 const char *channel_impairment(struct channel *c);
+/* Fails if the circuit is down, or is connected but known not to carry messages to the centre. */
+int channel_check_carrying(struct channel *c, struct why *why);
 /* Fails if the disk of files-out is full. The channel's status does not show this, because the
  * channel reopens after each failed write. */
 int channel_test_disk_space(const struct gateway *g, struct why *why);

@@ -25,6 +25,22 @@ const char *channel_impairment(struct channel *c)
     return NULL;
 }
 
+/* A stalled circuit is only slow. An overdue number does not count either, because only further
+ * messages can show that the line has been repaired. With ACK, a message is kept until it arrives,
+ * and only a message can end a probation. */
+int channel_check_carrying(struct channel *c, struct why *why)
+{
+    const struct journal_head head = journal_head(c->journal);
+
+    if (channel_check_up(c, why))
+        return X4_ESTATE;
+    if (c->is_plain && channel_status(c).is_on_probation)
+        return why_set(why, X4_ESTATE, "the AFTN channel %s is on probation", c->name);
+    if (head.outage.is_silent)
+        return why_set(why, X4_ESTATE, "the centre is silent on the AFTN channel %s", c->name);
+    return X4_OK;
+}
+
 /* A terminal server keeps its window closed for minutes while a slow line drains its buffer.
  * Closing the connection would lose or repeat the messages in that buffer. */
 static void review_stall(struct channel *c)

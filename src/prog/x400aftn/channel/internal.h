@@ -101,6 +101,8 @@ struct stability {
     /* Only the receiving thread uses the remaining members. */
     bool has_heard_centre, needs_opening_check; /* on this connection */
     struct probation_doubt doubt;
+    /* the entries of the connection whose failure began the probation, until a case lists them */
+    struct journal_span first_losses;
     int64_t next_check_at; /* rate limiter state for the check on a new connection */
     struct keepalive keepalive;
 };

@@ -226,17 +226,33 @@ static bool has_stopped_complaining(const struct reception *r)
     return clock_wall_ms() - r->head->outage.complaint_ms > 2 * interval_ms;
 }
 
+/* While an outage lasts, every message that is sent into it must be listed in an open case. */
+static int list_later_messages(struct reception *r)
+{
+    struct journal_outage *o = &r->head->outage;
+    const struct journal_span unreceived = {o->received, INT64_MAX};
+    const int64_t old_case_id = o->case_id;
+    int error = X4_OK;
+
+    if (o->case_id)
+        error = r->channel->user->renew_doubt(r->channel->gateway, &o->case_id);
+    else if (o->is_overdue && !o->is_until_midnight && channel_has_in_doubt(r->channel, unreceived))
+        error = open_case(r, CHANNEL_NOT_RECEIVED, unreceived,
+                          "The centre reports that messages are not arriving.");
+    return error || o->case_id == old_case_id ? error : save(r);
+}
+
 int channel_review_outage(struct reception *r)
 {
     struct journal_outage *o = &r->head->outage;
     const bool has_ended = o->is_overdue ? has_stopped_complaining(r) : o->is_silent;
 
     if (o->is_silent && r->head->procedure.is_silent)
-        return X4_OK;
+        return list_later_messages(r);
     if (has_ended)
         return end_outage(r, r->head->last);
     if (!o->is_silent)
-        return X4_OK;
+        return o->is_overdue ? list_later_messages(r) : X4_OK;
     o->is_silent = false; /* The centre is heard again, but its number is still overdue. */
     return save(r);
 }
@@ -359,6 +375,8 @@ static int begin_outage_if_overdue(struct reception *r, struct aftn_id last,
         return error == X4_ENOTFOUND ? X4_OK : error;
     o->is_overdue = span.after == o->received; /* Otherwise a later message has arrived since. */
     o->is_until_midnight = span.last != INT64_MAX;
+    if (!channel_has_in_doubt(r->channel, span)) /* Only checks or service messages are missing. */
+        return limit_case(r, span.after);
     return open_case(
         r, CHANNEL_NOT_RECEIVED, span,
         arena_printf(&r->arena, "The centre reports that it has received nothing after %s%s.",

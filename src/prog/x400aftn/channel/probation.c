@@ -84,6 +84,25 @@ static void list_losses(struct channel *c)
     journal_flush(c->journal);
 }
 
+/* The connection whose failure began the probation has carried ordinary mail, which may well have
+ * arrived. That mail gets a case of its own, because it is not repeated automatically. */
+static void list_first_losses(struct channel *c)
+{
+    static const char words[] =
+        "These messages were sent on a connection that failed shortly after it was opened, so they "
+        "may not have arrived. They are repeated only if the centre or an operator requests it.";
+    struct journal_span *span = &c->stability.first_losses;
+    int64_t case_id;
+    int error;
+
+    if (!span->last || !channel_has_in_doubt(c, *span))
+        return;
+    journal_begin(c->journal);
+    error = c->user->doubt(c->gateway, CHANNEL_IN_DOUBT, *span, words, &case_id);
+    if (journal_end_durably(c->journal, error) == X4_OK)
+        span->last = 0;
+}
+
 static int repeat_losses(struct channel *c)
 {
     struct probation_doubt doubt = c->stability.doubt;
@@ -131,10 +150,12 @@ static void record_change(struct channel *c)
     const bool is_on_probation = channel_status(c).is_on_probation;
     const int64_t last = journal_head(c->journal).last;
 
-    if (is_on_probation && !c->stability.probation_since)
+    if (is_on_probation && !c->stability.probation_since) {
         record_beginning(c, (struct probation_doubt){last, last});
-    else if (!is_on_probation && c->stability.probation_since)
+        c->stability.first_losses = (struct journal_span){c->last_before_connection, last};
+    } else if (!is_on_probation && c->stability.probation_since) {
         record_end(c);
+    }
 }
 
 void channel_load_probation(struct channel *c)
@@ -175,8 +196,10 @@ void channel_review_probation(struct channel *c)
     if (has_stayed_connected(c))
         channel_end_probation(c);
     record_change(c);
-    if (c->is_plain && channel_status(c).is_on_probation)
-        list_losses(c);
+    if (!c->is_plain || !channel_status(c).is_on_probation)
+        return;
+    list_first_losses(c);
+    list_losses(c);
 }
 
 void channel_note_connecting(struct channel *c)

@@ -32,7 +32,7 @@ bool channel_has_in_doubt(struct channel *c, struct journal_span span)
     arena_init(&arena, JOURNAL_MEMORY);
     error = channel_next_in_doubt(c, &span, &arena, &entry);
     arena_free(&arena);
-    return error == X4_OK;
+    return error != X4_ENOTFOUND; /* A read error must not make a list look empty. */
 }
 
 /* The original is marked as broken, so that a later request for its number causes no second copy.

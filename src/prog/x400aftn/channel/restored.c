@@ -89,9 +89,8 @@ static int close_with_alarm(struct channel *c, struct arena *arena)
         c->journal,
         c->user->fault(c->gateway, CHANNEL_RESTORED, NULL,
                        "The channel is closed because the gateway's state was restored or copied. "
-                       "Agree on the next sequence numbers with the centre, set them with x400ctl "
-                       "aftn numbers, and run x400ctl aftn open. Messages that were still unsent "
-                       "in the restored state are marked as withheld in the journal."));
+                       "Messages that were still unsent in the restored state are marked as "
+                       "withheld in the journal."));
 }
 
 static int close_and_withhold_all(struct channel *c, struct arena *arena)

@@ -146,8 +146,7 @@ static int send_test(struct channel *c, const struct journal_entry *about, struc
             c, CHANNEL_UNANSWERED, NULL,
             "The centre is not acknowledging messages or link tests. Messages remain queued in the "
             "MTA. Contact the centre, and check the settings ack, heading-time, digits and "
-            "circuit-out. To move the unconfirmed message to an alternate circuit, run x400ctl "
-            "queue reroute --in-doubt; the message may then arrive twice.",
+            "circuit-out.",
             why);
     }
     return error;

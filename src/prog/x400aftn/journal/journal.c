@@ -152,16 +152,24 @@ int journal_find_apdu(struct journal *j, enum destination queue, struct slice ap
                      NULL, NULL);
 }
 
+/* The part of the octets of the entry `sent` from its first addressee to its origin. A copy without
+ * these bytes was for other addressees, so it does not replace the message. */
+#define FIRST_ADDRESSEE "(instr(sent.octets, x'0a') + length(' FF '))"
+#define ADDRESS_AND_ORIGIN                                                                         \
+    "substr(sent.octets, " FIRST_ADDRESSEE ", instr(sent.octets, CAST(sent.origin AS BLOB))"       \
+    " + length(sent.origin) - " FIRST_ADDRESSEE ")"
+
 int journal_next_unrepeated(struct journal *j, struct journal_span span, struct arena *arena,
                             struct journal_entry *out)
 {
     return journal_select(
         j->state,
-        SQL(JOURNAL_SELECT "serial > ? AND serial <= ? AND +direction = ? AND state = ?"
-                           " AND +origin NOTNULL AND NOT EXISTS (SELECT 1 FROM journal AS copy"
-                           " WHERE copy.cause = journal.serial AND +copy.origin = journal.origin)"
-                           " AND serial NOT IN (SELECT serial FROM queue"
-                           " WHERE destination IN (?, ?, ?) AND serial > ?1) ORDER BY serial",
+        SQL("SELECT * FROM journal AS sent WHERE serial > ? AND serial <= ? AND +direction = ?"
+            " AND state = ? AND +origin NOTNULL AND NOT EXISTS (SELECT 1 FROM journal AS copy"
+            " WHERE copy.cause = sent.serial AND instr(copy.octets, " ADDRESS_AND_ORIGIN "))"
+            " AND serial NOT IN (SELECT serial FROM queue CROSS JOIN journal AS sent USING (serial)"
+            " WHERE serial > ?1 AND destination IN (?, ?, ?7) AND"
+            " (destination = ?7 OR instr(queue.octets, " ADDRESS_AND_ORIGIN "))) ORDER BY serial",
             SQL_VAR(span.after), SQL_VAR(span.last), SQL_INT(JOURNAL_OUT), SQL_INT(JOURNAL_DONE),
             SQL_INT(JOURNAL_AFTN), SQL_INT(JOURNAL_AFTN_DISTRESS), SQL_INT(JOURNAL_UNPROVEN)),
         arena, out);

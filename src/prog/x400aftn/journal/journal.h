@@ -141,7 +141,8 @@ int64_t journal_oldest_unconfirmed(struct journal *j);
 /* Returns X4_OK if a message of the APDU with this digest is in the queue, or X4_ENOTFOUND. */
 int journal_find_apdu(struct journal *j, enum destination queue, struct slice apdu);
 /* Finds the first message of the span that was sent to the centre, and of which no copy has been
- * sent or queued since. Channel checks are skipped, and so is distress that the MTA still has. */
+ * sent or queued for the same addressees. Channel checks are skipped, and so is distress that the
+ * MTA still has. */
 int journal_next_unrepeated(struct journal *j, struct journal_span span, struct arena *arena,
                             struct journal_entry *out);
 bool journal_has_copy(struct journal *j, const struct journal_entry *entry);

@@ -16,7 +16,6 @@ int topic_of_case(struct request *r, int64_t id, struct topic *out)
         return why_set(&r->why, error, "case %lld does not exist", (long long)id);
     if (error)
         return error;
-    in_doubt_describe(r->g, &out->c, &r->arena);
     error = case_get_entry(r->g, &out->c, &r->arena, &out->entry);
     if (!error && entry_get_subject(r->g, &out->entry, &r->arena, &out->subject))
         out->subject = (struct entry){.form = AFTN_NOISE};
@@ -259,6 +258,11 @@ static bool is_closing_offered(const struct action *a, const struct position_cas
     return c->id && c->is_alarm == is_confirm;
 }
 
+bool may_list_messages(const struct topic *t)
+{
+    return t->c.id && (case_kind_of(&t->c)->offers & OFFER_IN_DOUBT);
+}
+
 /* Closing the case of an outage abandons nothing once all its messages have been repeated. */
 static unsigned offers_of(const struct request *r, const struct topic *t)
 {
@@ -267,15 +271,15 @@ static unsigned offers_of(const struct request *r, const struct topic *t)
     if (!t->c.id)
         return OFFER_AGAIN | OFFER_CORRECT;
     offers = case_kind_of(&t->c)->offers;
-    if ((offers & OFFER_IN_DOUBT) && !in_doubt_has_messages(r->g, t->c.id))
+    if (may_list_messages(t) && !in_doubt_has_messages(r->g, t->c.id))
         return 0;
     return offers;
 }
 
 /* A closed case still offers the actions for similar cases, so that an operator can try an action
  * on one case before applying it to the rest. */
-static bool is_offered(struct request *r, const struct topic *t, const struct action *a,
-                       struct draft *d)
+static bool applies(struct request *r, const struct topic *t, const struct action *a,
+                    struct draft *d)
 {
     const unsigned offers = offers_of(r, t);
     const size_t own_count = t->c.closed_ms ? 0 : 1;
@@ -299,29 +303,46 @@ static bool is_offered(struct request *r, const struct topic *t, const struct ac
     return a->prepare(r, t, d);
 }
 
-/* For scripts, "close" and "close-alike" are also accepted for the actions that abandon a message,
- * although they are not listed. */
+/* For scripts, "close" and "close-alike" are also accepted for the actions that abandon a single
+ * message, although they are not listed. A list of messages must be abandoned explicitly. */
 static bool matches_name(const struct action *a, const struct topic *t, const char *name)
 {
     if (strcmp(a->name, name) == 0)
         return true;
+    if (a->offer && may_list_messages(t))
+        return false;
     if (a->effect == CLOSES)
         return !needs_confirmation(&t->c) && strcmp(name, "close") == 0;
     return a->effect == CLOSES_ALIKE && strcmp(name, "close-alike") == 0;
+}
+
+enum availability { DOES_NOT_APPLY, UNAVAILABLE, AVAILABLE };
+
+static enum availability availability_of(struct request *r, const struct topic *t,
+                                         const struct action *a, struct draft *d, struct why *why)
+{
+    *d = (struct draft){.cause = NULL};
+    if (!applies(r, t, a, d))
+        return DOES_NOT_APPLY;
+    /* Similar cases have the same address, so this case's message stands for all of them. */
+    if (a->effect == SENDS_ALIKE && !again(r, t, d))
+        return AVAILABLE;
+    return obstacles_check_offer(r, t, a, d, why) ? UNAVAILABLE : AVAILABLE;
 }
 
 const struct action *action_find(struct request *r, const struct topic *t, const char *name,
                                  struct draft *d)
 {
     const char *others = "";
+    struct why obstacle;
 
     /* The name is compared first, because some offers depend on a count of all open cases. */
     for (const struct action *a = actions; a->name; a++) {
-        if (matches_name(a, t, name) && is_offered(r, t, a, d))
+        if (matches_name(a, t, name) && applies(r, t, a, d))
             return a;
     }
     for (const struct action *a = actions; a->name && others; a++) {
-        if (is_offered(r, t, a, d))
+        if (availability_of(r, t, a, d, &obstacle) == AVAILABLE)
             others = arena_printf(&r->arena, "%s%s%s", others, *others ? ", " : "", a->name);
     }
     why_set(&r->why, X4_EINVAL, "this action is not available here; available actions: %s",
@@ -358,30 +379,58 @@ static json_t *draft_json(struct request *r, const struct action *a, const struc
                      has_text ? editable(r, d->m.text) : NULL);
 }
 
-json_t *actions_json(struct request *r, const struct topic *t)
+static json_t *action_json(const struct topic *t, const struct action *a)
+{
+    const char *label = a->label;
+
+    if (may_list_messages(t) && a->offer == OFFER_GIVE_UP && a->effect == CLOSES)
+        label = "Abandon the listed messages";
+    return json_pack("{s:s, s:s}", "action", a->name, "label", label);
+}
+
+/* Returns the action's JSON if it is available. If there is an obstacle, it returns NULL and adds
+ * the action to the member "unavailable" of `out`. */
+static json_t *offer(struct request *r, const struct topic *t, const struct action *a,
+                     struct draft *d, json_t *out)
+{
+    struct why why;
+    const enum availability availability = availability_of(r, t, a, d, &why);
+    json_t *action = availability == DOES_NOT_APPLY ? NULL : action_json(t, a);
+
+    if (availability != UNAVAILABLE)
+        return action;
+    if (!json_object_get(out, "unavailable"))
+        json_object_set_new(out, "unavailable", json_array());
+    if (json_object_set_new(action, "reason", json_string(why.text)))
+        json_object_set_new(action, "reason", position_text_json(slice_str(why.text)));
+    json_array_append_new(json_object_get(out, "unavailable"), action);
+    return NULL;
+}
+
+void actions_describe(struct request *r, const struct topic *t, json_t *out)
 {
     json_t *list = json_array();
-    struct draft d = {.cause = NULL};
+    struct draft d;
 
     for (const struct action *a = actions; a->name; a++) {
-        if (is_offered(r, t, a, &d))
-            json_array_append_new(list, json_pack("{s:s, s:s, s:o*}", "action", a->name, "label",
-                                                  a->label, "draft",
-                                                  a->prepare ? draft_json(r, a, &d) : NULL));
+        json_t *action = offer(r, t, a, &d, out);
+
+        if (action && a->prepare)
+            json_object_set_new(action, "draft", draft_json(r, a, &d));
+        json_array_append_new(list, action);
     }
-    return list;
+    json_object_set_new(out, "actions", list);
 }
 
 /* Each distress message needs its own decision, and each new user needs its own address. */
-json_t *bulk_actions_json(struct request *r, const struct topic *t)
+void actions_describe_for_bulk(struct request *r, const struct topic *t, json_t *out)
 {
     json_t *list = json_array();
-    struct draft d = {.cause = NULL};
+    struct draft d;
 
     for (const struct action *a = actions; a->name && !t->c.is_distress; a++) {
-        if (!action_is_for_alike(a) && a->offer != OFFER_ADD_USER && is_offered(r, t, a, &d))
-            json_array_append_new(list,
-                                  json_pack("{s:s, s:s}", "action", a->name, "label", a->label));
+        if (!action_is_for_alike(a) && a->offer != OFFER_ADD_USER)
+            json_array_append_new(list, offer(r, t, a, &d, out));
     }
-    return list;
+    json_object_set_new(out, "bulk-actions", list);
 }

@@ -4,6 +4,7 @@
 #include "prog/x400aftn/position/request.h"
 
 #include "filter/filter.h"
+#include "prog/x400aftn/position/in_doubt.h"
 
 enum { PAGE_ROWS = 100 };
 enum { CASE_FIELDS(JOURNAL_FIELD_CONSTANT) };
@@ -49,13 +50,13 @@ static void add_if_matching(const struct request *r, const struct filter *filter
     arena_init(&one.arena, POSITION_ARENA);
     (void)topic_of_case(&one, id, &t);
     if (t.c.kind && filter_matches(filter, matches_term, &t)) {
-        json_t *row = case_json(&t.c);
+        json_t *row = in_doubt_case_json(r->g, &t.c);
 
         if (t.entry.kept.serial)
             json_object_set_new(row, "message", entry_json(&t.entry, false));
         /* x400d 0.5 drops the filter, so a bulk action would apply to every case. */
         if (x4_json_text(r->params, "filter"))
-            json_object_set_new(row, "bulk-actions", bulk_actions_json(&one, &t));
+            actions_describe_for_bulk(&one, &t, row);
         json_array_append_new(items, row);
     }
     arena_free(&one.arena);

@@ -42,7 +42,7 @@ static const struct case_kind kinds[] = {
      OFFER_CORRECT | OFFER_TELL_ORIGINATOR | OFFER_GIVE_UP},
     {"withdrawn", "Unconfirmed message was withdrawn", OFFER_AGAIN},
     {"numbers", "Messages may be missing"},
-    {"silence", "No channel check", OFFER_IN_DOUBT},
+    {"silence", "No channel check", OFFER_IN_DOUBT | OFFER_GIVE_UP},
     {"not-received", "The centre has not received messages", OFFER_IN_DOUBT | OFFER_GIVE_UP},
     {"in-doubt", "Messages were sent on a failing circuit", OFFER_IN_DOUBT | OFFER_GIVE_UP},
     {"looped-line", "The line is looped back", OFFER_IN_DOUBT | OFFER_GIVE_UP},

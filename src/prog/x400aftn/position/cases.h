@@ -21,6 +21,7 @@ struct position_case {
     int64_t closed_ms; /* 0 while the case is open */
     const char *closed_by, *closed_how;
     struct case_answer answer;
+    struct journal_span doubt; /* only while the case is being opened: the entries that it lists */
 };
 
 /* After the action "correct", closed_how begins with these words. */

@@ -3,6 +3,7 @@
  * messages that it may have lost. */
 #include "prog/x400aftn/position/request.h"
 
+#include "prog/x400aftn/position/amhs_check.h"
 #include "prog/x400aftn/position/in_doubt.h"
 
 enum { UNCHANGED = -1 }; /* for channel_set_numbers() */
@@ -75,19 +76,86 @@ int command_set_closed(struct request *r, bool is_closed)
     return say_done(r, is_closed ? "closed the channel" : "opened the channel");
 }
 
-int command_resend_in_doubt(struct request *r, const struct action *a, int64_t case_id,
-                            const char **sent)
+/* ---- the messages in doubt ------------------------------------------------------------------- */
+
+static int select_for_diversion(struct request *r, int64_t case_id, struct resending *out)
 {
+    const int listed = in_doubt_count(r->g, case_id);
+    struct in_doubt_list list;
+    struct amhs_check check;
+
+    if (listed < 0)
+        return listed;
+    out->serials = arena_array(&r->arena, (size_t)listed + 1, sizeof(*out->serials));
+    if (!out->serials)
+        return X4_ENOMEM;
+    amhs_check_begin(&check, r->g);
+    in_doubt_begin(&list, r->g, case_id);
+    for (int i = 0; i < listed && in_doubt_next(&list); i++) {
+        struct why why;
+
+        if (amhs_check_diversion(&check, &list.entry.message, &why) == X4_OK)
+            out->serials[out->count++] = list.entry.kept.serial;
+        else if (!*out->obstacle.text)
+            out->obstacle = why;
+    }
+    amhs_check_end(&check);
+    return in_doubt_end(&list);
+}
+
+int resending_prepare(struct request *r, const struct action *a, int64_t case_id,
+                      struct resending *out)
+{
+    int error;
+
+    *out = (struct resending){.count = 0};
+    if (a->effect == REPEATS_IN_DOUBT)
+        return channel_check_carrying(station_of(r->g)->channel, &r->why);
+    error = select_for_diversion(r, case_id, out);
+    if (!error && !out->count)
+        return why_set(&r->why, X4_ESTATE, "%s",
+                       *out->obstacle.text ? out->obstacle.text : "no message is left in doubt");
+    return error;
+}
+
+/* A message is skipped if the centre has requested it since the plan was made. */
+static int divert(struct channel *channel, const struct resending *plan, const char *action)
+{
+    int count = 0;
+
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct journal_span one = {plan->serials[i] - 1, plan->serials[i]};
+        const int result = channel_resend(channel, one, true, action);
+
+        if (result < 0)
+            return result;
+        count += result;
+    }
+    return count;
+}
+
+int resending_execute(struct request *r, const struct action *a, int64_t case_id,
+                      const struct resending *plan, const char **sent)
+{
+    const struct station *station = station_of(r->g);
+    const struct journal_outage outage = journal_head(station->journal).outage;
+    const bool is_diversion = a->effect == DIVERTS_IN_DOUBT;
+    const bool may_be_lost = !is_diversion && outage.is_overdue && !outage.is_until_midnight;
     const char *action =
         arena_printf(&r->arena, "%s by %s (see case %lld)", a->done, r->user, (long long)case_id);
     int count;
 
     if (!action)
         return X4_ENOMEM;
-    count = channel_resend(station_of(r->g)->channel, in_doubt_span(r->g, case_id),
-                           a->effect == DIVERTS_IN_DOUBT, action);
+    if (is_diversion)
+        count = divert(station->channel, plan, action);
+    else
+        count = channel_resend(station->channel, in_doubt_span(r->g, case_id), false, action);
     if (count < 0)
         return count;
-    *sent = arena_printf(&r->arena, "%s %d message%s", a->done, count, count == 1 ? "" : "s");
-    return *sent ? X4_OK : X4_ENOMEM;
+    *sent = arena_printf(&r->arena, "%s %d message%s%s", a->done, count, count == 1 ? "" : "s",
+                         may_be_lost ? " (the copies are in doubt too, until the centre reports "
+                                       "that messages arrive again)"
+                                     : "");
+    return *sent ? in_doubt_count(r->g, case_id) : X4_ENOMEM;
 }

@@ -7,23 +7,19 @@
 #include "prog/x400aftn/position/unreported.h"
 
 #include "aviation/mtcu/mtcu.h"
-#include "conf/directory/index/aftn.h"
 #include "gateway/core/connection.h"
-#include "gateway/settings/in_force.h"
 #include "prog/x400aftn/position/awaited.h"
 #include "prog/x400aftn/position/in_doubt.h"
 #include "text/control.h"
 #include "text/utf8.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
-enum { TABLES_FOLLOW_MS = 3 * SECOND_MS, LOOK_AGAIN_MS = 50, COMMENT_MAX = 500 };
+enum { COMMENT_MAX = 500 };
 enum { ALIKE_AHEAD = 16, ALIKE_MS = 3 * SECOND_MS };
 
-#define REFUSE(...) why_set(&r->why, X4_EINVAL, __VA_ARGS__)
-#define GIVEN_UP    "abandoned the message"
-#define STAYS_OPEN  "; the case remains open until the message is sent or abandoned"
+#define GIVEN_UP   "abandoned the message"
+#define STAYS_OPEN "; the case remains open until the message is sent or abandoned"
 
 static bool has_control(struct slice text)
 {
@@ -56,158 +52,15 @@ int say_done(struct request *r, const char *words)
     return r->answer ? X4_OK : X4_ENOMEM;
 }
 
-/* ---- the operator's changes to a draft ------------------------------------------------------- */
+/* ---- before the transaction ------------------------------------------------------------------ */
 
-static const char *typed(const struct request *r, const char *name)
+/* Completes the reason for an obstacle in r->why. */
+static int refuse_for_now(struct request *r, int error)
 {
-    return x4_json_text(json_object_get(r->command, "draft"), name);
-}
+    const struct why obstacle = r->why;
 
-static void take_capitals(struct request *r, const char *name, struct slice *field)
-{
-    char *text = typed(r, name) ? arena_str(&r->arena, slice_str(typed(r, name))) : NULL;
-
-    for (char *c = text; c && *c; c++)
-        *c = (char)(*c == ',' ? ' ' : toupper((uint8_t)*c));
-    if (typed(r, name))
-        *field = slice_trim(slice_str(text), " \r\n");
-}
-
-/* A person can still choose other words, so nothing that was typed becomes a question mark. */
-static int fit_texts(struct request *r, struct aftn_message *m, bool keeps_text)
-{
-    const struct aftn_text_rules rules = channel_text_rules(r->g);
-    struct slice rest = slice_trim(slice_str(typed(r, "text")), "\r\n");
-    struct buf lines, fitted;
-    unsigned loss = 0;
-
-    buf_init(&lines, AFTN_OCTETS / 2);
-    while (rest.len) {
-        buf_slice(&lines, slice_trim(slice_take_until(&rest, '\n'), "\r"));
-        buf_text(&lines, rest.len ? "\r\n" : "");
-    }
-    if (typed(r, "text") && !slice_present(m->text = arena_keep(&r->arena, &lines)))
-        return REFUSE("text: longer than %d characters", AFTN_OCTETS / 2);
-    if (!keeps_text) {
-        buf_init(&fitted, POSITION_ARENA);
-        loss = aftn_text_fit(m->text, &rules, &fitted);
-        m->text = arena_keep(&r->arena, &fitted);
-    }
-    if (typed(r, "optional-data")) {
-        buf_init(&fitted, POSITION_ARENA);
-        loss |= aftn_optional_data_fit(slice_str(typed(r, "optional-data")), &rules, &fitted);
-        m->optional_data = arena_keep(&r->arena, &fitted);
-        if (m->optional_data.len >
-            (aftn_is_distress(m) ? AFTN_OPTIONAL_DATA_SS : AFTN_OPTIONAL_DATA))
-            return REFUSE("optional-data: must be at most %d characters (%d for priority SS)",
-                          AFTN_OPTIONAL_DATA, AFTN_OPTIONAL_DATA_SS);
-    }
-    if (loss & AFTN_LOSS_SIGN)
-        return REFUSE("text: this channel accepts only %s, and does not allow ZCZC or NNNN",
-                      rules.full_ia5 ? "ASCII" : "letters, digits and - ? : ( ) . , ' = / +");
-    if (!keeps_text && slice_has_prefix(m->text, "R " MTCU_SOME_TIME))
-        return REFUSE(
-            "text: enter the filing time of the distress message in place of " MTCU_SOME_TIME);
-    return m->text.len || keeps_text ? X4_OK : REFUSE("text: missing");
-}
-
-static int check_heading(struct request *r, const struct aftn_message *m)
-{
-    if (!aftn_is_priority(m->priority))
-        return REFUSE("priority: must be SS, DD, FF, GG or KK");
-    if (!m->addressee_count)
-        return REFUSE("addressees: missing");
-    for (size_t i = 0; i < m->addressee_count; i++) {
-        if (!aftn_is_address(m->addressees[i]))
-            return REFUSE("addressees: '%.*s' is not an eight-letter AFTN address",
-                          SLICE_ARG(slice_sub(m->addressees[i], 0, AFTN_LINE)));
-    }
-    if (!aftn_is_address(m->originator))
-        return REFUSE("originator: must be an eight-letter AFTN address");
-    if (!aftn_is_filing_time(m->filing_time))
-        return REFUSE("filing-time: must be day, hour and minute, as in 181030");
-    return X4_OK;
-}
-
-/* Whoever may send a message to another address could read it there. */
-static int check_changes(struct request *r, const struct action *a)
-{
-    const size_t changes = json_object_size(json_object_get(r->command, "draft"));
-    const char *into = typed(r, "into");
-
-    if (a->effect != SENDS_NEW && changes && !r->sees_contents)
-        return why_set(&r->why, X4_EDENIED,
-                       "editing a message requires permission to read message contents");
-    if (a->effect == SENDS_AGAIN && changes > (typed(r, "addressees") ? 1 : 0))
-        return REFUSE("this action can only change the addressees; use the 'correct' action for "
-                      "other changes");
-    if (a->effect == SENDS_CORRECTED && !changes)
-        return REFUSE("no correction specified: change the addressees, the origin or the text");
-    if (into && strcmp(into, "aftn") != 0 && strcmp(into, "amhs") != 0)
-        return REFUSE("into: must be aftn or amhs");
-    return X4_OK;
-}
-
-static int complete_draft(struct request *r, const struct action *a, struct draft *d)
-{
-    const bool is_edited = typed(r, "text") || typed(r, "into");
-    const bool keeps_text = a->effect != SENDS_NEW && d->cause->form == AFTN_WHOLE && !is_edited;
-    int error = check_changes(r, a);
-    struct slice to = SLICE_NONE;
-    char now[AFTN_TIME + 1];
-
-    if (typed(r, "into"))
-        d->into_amhs = strcmp(typed(r, "into"), "amhs") == 0;
-    take_capitals(r, "priority", &d->m.priority);
-    take_capitals(r, "originator", &d->m.originator);
-    take_capitals(r, "filing-time", &d->m.filing_time);
-    if (!d->m.filing_time.len)
-        d->m.filing_time = arena_dup(&r->arena, aftn_filing_time(clock_wall_ms(), now));
-    take_capitals(r, "addressees", &to);
-    if (error)
-        return error;
-    if (typed(r, "addressees")) {
-        const bool has_addressees = draft_to(r, d, to);
-
-        if (has_addressees && d->m.addressee_count > AFTN_ADDRESSEES_READ)
-            return REFUSE("addressees: at most %d are allowed", AFTN_ADDRESSEES_READ);
-    }
-    error = check_heading(r, &d->m);
-    return error ? error : fit_texts(r, &d->m, keeps_text);
-}
-
-/* Returns the address for want of which the message would reach nobody, or an absent slice. */
-static struct slice find_unmapped(struct request *r, const struct aftn_message *m)
-{
-    struct settings *now = in_force_get(r->g, &r->why);
-    const struct amhs_settings *s = now ? now->derived : r->settings;
-    const struct amhs_tables *tables = conf_aftn_edition(s->directory, clock_wall_ms()).tables;
-    struct slice unmapped = m->addressees[0];
-    struct amhs_mapped mapped;
-
-    for (size_t i = 0; unmapped.p && i < m->addressee_count; i++) {
-        if (!amhs_to_or(tables, m->addressees[i], &r->arena, &mapped))
-            unmapped = SLICE_NONE;
-    }
-    if (amhs_to_or(tables, m->originator, &r->arena, &mapped))
-        unmapped = m->originator;
-    settings_unref(&now);
-    return unmapped;
-}
-
-/* A row that has just been added to the tables takes a moment to reach the gateway. */
-static int check_mapping(struct request *r, const struct action *a, const struct aftn_message *m)
-{
-    const int64_t deadline = clock_ms() + (a->offer == OFFER_ADD_USER ? TABLES_FOLLOW_MS : 0);
-    struct slice unmapped;
-
-    while (slice_present(unmapped = find_unmapped(r, m))) {
-        if (clock_ms() >= deadline || !connection_is_quiet(r->g->stop, clock_ms() + LOOK_AGAIN_MS))
-            return why_set(&r->why, X4_ESTATE,
-                           "%.*s has no mapping in the address tables; nothing was sent",
-                           SLICE_ARG(unmapped));
-    }
-    return X4_OK;
+    return error == X4_ESTATE ? why_set(&r->why, error, "%s; nothing was sent", obstacle.text)
+                              : error;
 }
 
 static const char *words_for(struct request *r, const struct action *a, const struct draft *d)
@@ -223,11 +76,14 @@ static const char *words_for(struct request *r, const struct action *a, const st
 }
 
 /* Completes and checks the draft before the transaction, and sets *sent to the words for it. */
-static int make_ready(struct request *r, const struct action *a, struct draft *d, const char **sent)
+static int make_ready(struct request *r, const struct topic *t, const struct action *a,
+                      struct draft *d, const char **sent)
 {
-    int error = complete_draft(r, a, d);
+    int error = draft_complete(r, a, d);
 
-    if (error || (d->into_amhs && (error = check_mapping(r, a, &d->m))))
+    if (!error)
+        error = refuse_for_now(r, obstacles_check_draft(r, t, a, d, &r->why));
+    if (error)
         return error;
     *sent = words_for(r, a, d);
     return *sent ? X4_OK : X4_ENOMEM;
@@ -277,6 +133,21 @@ static int send_draft(struct request *r, const struct action *a, const struct dr
     return result < 0 ? (int)result : watch_distress(r, a, d);
 }
 
+/* Sets *sent to a description of what was abandoned, followed by its previous value. */
+static int abandon(struct request *r, const struct position_case *c, const char **sent)
+{
+    if (case_kind_of(c)->offers & OFFER_IN_DOUBT) {
+        const int count = in_doubt_abandon(r->g, c->id);
+
+        if (count < 0)
+            return count;
+        *sent = arena_printf(&r->arena, "abandoned %d message%s", count, count == 1 ? "" : "s");
+    } else {
+        *sent = *sent ? arena_printf(&r->arena, GIVEN_UP ", %s", *sent) : GIVEN_UP;
+    }
+    return *sent ? X4_OK : X4_ENOMEM;
+}
+
 /* Closes or silences the case. `sent` describes the message that was sent for it, or is NULL. */
 static int settle_case(struct request *r, const struct action *a, const struct position_case *c,
                        const char *sent)
@@ -286,10 +157,15 @@ static int settle_case(struct request *r, const struct action *a, const struct p
     const char *title = case_kind_of(c)->title;
     const bool is_silencing = a->effect == SILENCES;
     const char *how;
-    int error;
+    int error = X4_OK;
 
+    /* A reply neither delivers nor abandons the message that the case holds. */
+    if (a->offer == OFFER_ANSWER && (case_kind_of(c)->offers & OFFER_GIVE_UP))
+        return say_done(r, arena_printf(&r->arena, "%s" STAYS_OPEN, sent));
     if (a->offer & (OFFER_GIVE_UP | OFFER_TELL_ORIGINATOR) && !is_silencing)
-        sent = sent ? arena_printf(&r->arena, GIVEN_UP ", %s", sent) : GIVEN_UP;
+        error = abandon(r, c, &sent);
+    if (error)
+        return error;
     if (sent)
         how = arena_printf(&r->arena, "%s%s%s", sent, separator, comment);
     else
@@ -300,8 +176,6 @@ static int settle_case(struct request *r, const struct action *a, const struct p
         error = case_silence(r->g, c->id, r->user, how);
     else
         error = case_close(r->g, c->id, r->user, how);
-    if (!error && !is_silencing && (case_kind_of(c)->offers & OFFER_IN_DOUBT))
-        error = in_doubt_note_closing(r->g, c->id);
     if (error)
         return error;
     return say_done(r, arena_printf(&r->arena, "%s%s case %lld (%s)%s", sent ? sent : "",
@@ -335,8 +209,10 @@ static int settle_one(struct request *r, const struct action *all, int64_t id)
 
     if (!error && all->effect == SENDS_ALIKE) {
         a = action_find(r, &t, "again", &d);
-        error = a ? make_ready(r, a, &d, &sent) : X4_EINVAL;
+        error = a ? make_ready(r, &t, a, &d, &sent) : X4_EINVAL;
     }
+    if (!error && !all->offer && may_list_messages(&t) && in_doubt_has_messages(r->g, id))
+        return why_set(&r->why, X4_ESTATE, "it still lists messages");
     if (error)
         return error;
     journal_begin(journal);
@@ -519,9 +395,35 @@ int command_dry_run(struct request *r, struct topic *t, struct draft *d)
     a = action_find(r, t, x4_json_text_or(r->command, "action", ""), d);
     /* Only preview text that the user entered. Reading a stored message requires a right and is
      * audited. */
-    if (!a || !a->prepare || !typed(r, "text"))
+    if (!a || !a->prepare || !draft_typed(r, "text"))
         return REFUSE("a preview requires an action that sends text you have entered");
-    return make_ready(r, a, d, &sent);
+    return make_ready(r, t, a, d, &sent);
+}
+
+/* A partial result is not remembered, because repeating the command must try the remaining
+ * messages. */
+static int resend_listed(struct request *r, const struct action *a, const struct topic *t,
+                         const struct digest *digest)
+{
+    struct journal *journal = station_of(r->g)->journal;
+    struct resending plan;
+    const char *sent;
+    int error = refuse_for_now(r, resending_prepare(r, a, t->c.id, &plan));
+    int left;
+
+    if (error)
+        return error;
+    journal_begin(journal);
+    left = resending_execute(r, a, t->c.id, &plan, &sent);
+    if (left > 0) {
+        error = say_done(r, arena_printf(&r->arena, "%s; case %lld still lists %d, because %s",
+                                         sent, (long long)t->c.id, left,
+                                         *plan.obstacle.text ? plan.obstacle.text
+                                                             : "more were sent in the meantime"));
+        return journal_end(journal, error);
+    }
+    error = left < 0 ? left : settle_case(r, a, &t->c, sent);
+    return journal_end(journal, error ? error : remember_answer(r, digest));
 }
 
 /* Only this thread closes cases, so the topic can be read before the transaction. */
@@ -546,15 +448,15 @@ static int carry_out(struct request *r, const struct digest *digest)
         return REFUSE("%s does not accept a text or an address", a->name);
     if (action_is_for_alike(a))
         return settle_alike(r, a, &t.c);
-    if (a->prepare && (error = make_ready(r, a, &d, &sent)))
+    if (a->offer == OFFER_IN_DOUBT)
+        return resend_listed(r, a, &t, digest);
+    if (a->prepare && (error = make_ready(r, &t, a, &d, &sent)))
         return error;
     if (a->prepare && d.into_amhs && !aftn_is_distress(&d.m))
         slow_down_for_mta(journal, r->g->stop);
     journal_begin(journal);
     if (a->prepare)
         error = send_draft(r, a, &d);
-    else if (a->offer == OFFER_IN_DOUBT)
-        error = command_resend_in_doubt(r, a, t.c.id, &sent);
     if (!error)
         error = t.c.id ? settle_case(r, a, &t.c, sent) : say_done(r, sent);
     if (!error)

@@ -6,12 +6,18 @@
 #include "prog/x400aftn/position/position.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 enum { LISTED_MAX = 100, KEY_SIZE = sizeof("-9223372036854775808") };
 
+static int64_t retention_ms(const struct gateway *g)
+{
+    return STATE_DAYS(conf_int(&g->node, "journal-retention"));
+}
+
 static struct state_table spans_table(const struct gateway *g)
 {
-    return (struct state_table){"in-doubt", STATE_DAYS(conf_int(&g->node, "journal-retention"))};
+    return (struct state_table){"in-doubt", retention_ms(g)};
 }
 
 static struct slice key_of(int64_t case_id, char key[KEY_SIZE])
@@ -20,22 +26,32 @@ static struct slice key_of(int64_t case_id, char key[KEY_SIZE])
     return slice_str(key);
 }
 
-struct journal_span in_doubt_span(const struct gateway *g, int64_t case_id)
+static int read_span(const struct gateway *g, int64_t case_id, struct journal_span *out)
 {
     const struct state_table table = spans_table(g);
-    struct journal_span span = {0, 0};
     char key[KEY_SIZE];
     struct arena arena;
     struct slice row;
+    int error;
 
+    *out = (struct journal_span){0, 0};
     arena_init(&arena, POSITION_ARENA);
-    if (state_get(g->state, &table, key_of(case_id, key), &arena, &row) == X4_OK) {
+    error = state_get(g->state, &table, key_of(case_id, key), &arena, &row);
+    if (!error) {
         struct cursor in = cursor_make(row);
 
-        span.after = unpack_number(&in, 0, INT64_MAX);
-        span.last = unpack_number(&in, 0, INT64_MAX);
+        out->after = unpack_number(&in, 0, INT64_MAX);
+        out->last = unpack_number(&in, 0, INT64_MAX);
     }
     arena_free(&arena);
+    return error;
+}
+
+struct journal_span in_doubt_span(const struct gateway *g, int64_t case_id)
+{
+    struct journal_span span;
+
+    (void)read_span(g, case_id, &span);
     return span;
 }
 
@@ -56,14 +72,24 @@ int in_doubt_store(const struct gateway *g, int64_t case_id, struct journal_span
     return error;
 }
 
-int in_doubt_note_closing(const struct gateway *g, int64_t case_id)
+/* A message that is still unconfirmed has not been listed yet, so it stays in the span. */
+int in_doubt_abandon(const struct gateway *g, int64_t case_id)
 {
     struct journal *journal = station_of(g)->journal;
     const int64_t newest = journal_begin(journal)->last;
-    const struct journal_span span = {newest, in_doubt_span(g, case_id).last};
+    const int64_t unconfirmed = journal_oldest_unconfirmed(journal);
+    const int count = in_doubt_count(g, case_id);
+    struct journal_span span = in_doubt_span(g, case_id);
+    const int64_t last_confirmed = unconfirmed ? unconfirmed - 1 : newest;
+    int error;
 
-    return journal_end(journal, in_doubt_store(g, case_id, span));
+    if (last_confirmed > span.after)
+        span.after = last_confirmed;
+    error = journal_end(journal, count < 0 ? count : in_doubt_store(g, case_id, span));
+    return error ? error : count;
 }
+
+/* ---- following an outage --------------------------------------------------------------------- */
 
 /* Returns X4_ESTATE if the case is closed, or has since expired. */
 static int check_open(const struct gateway *g, int64_t case_id)
@@ -75,18 +101,25 @@ static int check_open(const struct gateway *g, int64_t case_id)
     return error == X4_ENOTFOUND ? X4_ESTATE : error;
 }
 
-static int open_follow_up(const struct gateway *g, int64_t closed_id, struct journal_span span)
+/* Replaces *case_id, which is a closed case, if messages of the span are in doubt. */
+static int open_follow_up(const struct gateway *g, int64_t *case_id, struct journal_span span)
 {
     struct why words;
-    int64_t id;
 
     if (!channel_has_in_doubt(station_of(g)->channel, span))
         return X4_OK;
     why_set(&words, X4_OK,
-            "The outage has ended. Messages that were sent after case %lld was closed may have "
-            "been lost.",
-            (long long)closed_id);
-    return position_doubt(g, CHANNEL_IN_DOUBT, span, words.text, &id);
+            "The outage continued after case %lld was closed. The messages that were sent since "
+            "then may have been lost.",
+            (long long)*case_id);
+    return position_doubt(g, CHANNEL_IN_DOUBT, span, words.text, case_id);
+}
+
+int position_renew_doubt(const struct gateway *g, int64_t *case_id)
+{
+    const int error = check_open(g, *case_id);
+
+    return error == X4_ESTATE ? open_follow_up(g, case_id, in_doubt_span(g, *case_id)) : error;
 }
 
 int position_limit_doubt(const struct gateway *g, int64_t case_id, int64_t last)
@@ -97,7 +130,7 @@ int position_limit_doubt(const struct gateway *g, int64_t case_id, int64_t last)
     if (last < span.last)
         span.last = last;
     if (error == X4_ESTATE)
-        return open_follow_up(g, case_id, span);
+        return open_follow_up(g, &case_id, span);
     return error ? error : in_doubt_store(g, case_id, span);
 }
 
@@ -108,53 +141,185 @@ int position_close_doubt(const struct gateway *g, int64_t case_id, const char *h
     return error ? error : case_close(g, case_id, "x400aftn", how);
 }
 
+/* ---- the list -------------------------------------------------------------------------------- */
+
 bool in_doubt_has_messages(const struct gateway *g, int64_t case_id)
 {
-    return channel_has_in_doubt(station_of(g)->channel, in_doubt_span(g, case_id));
+    struct journal_span span;
+    const int error = read_span(g, case_id, &span);
+
+    if (error)
+        return error != X4_ENOTFOUND;
+    return channel_has_in_doubt(station_of(g)->channel, span);
 }
 
-static void print_list(const struct gateway *g, struct journal_span span, struct buf *out)
+void in_doubt_begin(struct in_doubt_list *list, const struct gateway *g, int64_t case_id)
 {
-    struct journal_entry entry;
-    char id[AFTN_ID_TEXT];
-    struct arena arena;
+    *list = (struct in_doubt_list){.channel = station_of(g)->channel, .wants_distress = true};
+    arena_init(&list->arena, POSITION_ARENA);
+    list->error = read_span(g, case_id, &list->whole);
+    list->rest = list->whole;
+}
+
+bool in_doubt_next(struct in_doubt_list *list)
+{
+    while (!list->error) {
+        struct journal_entry kept;
+
+        list->error = channel_next_in_doubt(list->channel, &list->rest, &list->arena, &kept);
+        if (list->error == X4_ENOTFOUND && list->wants_distress) {
+            list->wants_distress = false;
+            list->rest = list->whole;
+            list->error = X4_OK;
+            continue;
+        }
+        if (!list->error)
+            list->error = entry_read(&kept, &list->arena, &list->entry);
+        if (!list->error && aftn_is_distress(&list->entry.message) == list->wants_distress)
+            return true;
+    }
+    return false;
+}
+
+int in_doubt_end(struct in_doubt_list *list)
+{
+    arena_free(&list->arena);
+    return list->error == X4_ENOTFOUND ? X4_OK : list->error;
+}
+
+int in_doubt_count(const struct gateway *g, int64_t case_id)
+{
+    struct in_doubt_list list;
     int count = 0;
     int error;
 
-    arena_init(&arena, POSITION_ARENA);
-    while ((error = channel_next_in_doubt(station_of(g)->channel, &span, &arena, &entry)) ==
-           X4_OK) {
-        if (count == LISTED_MAX)
-            break;
-        buf_printf(out, "%s%s", count ? ", " : "", aftn_id_print(entry.id, id));
+    in_doubt_begin(&list, g, case_id);
+    while (in_doubt_next(&list))
         count++;
-    }
-    arena_free(&arena);
-    if (error == X4_OK)
-        buf_text(out, ", and later ones");
-    else if (error != X4_ENOTFOUND)
-        buf_fail(out, error);
-    else if (!count)
-        buf_text(out, "none");
+    error = in_doubt_end(&list);
+    return error ? error : count;
 }
 
-void in_doubt_describe(const struct gateway *g, struct position_case *c, struct arena *arena)
+/* Returns the API's type AftnListed, or NULL if no message is listed. */
+static json_t *listed_json(const struct gateway *g, const struct position_case *c)
 {
-    struct journal_span span;
-    const char *longer;
-    struct buf text;
+    json_auto_t *messages = json_array();
+    struct in_doubt_list list;
+    int total = 0;
+    int distress = 0;
 
-    if (c->closed_ms || !(case_kind_of(c)->offers & OFFER_IN_DOUBT))
-        return;
-    span = in_doubt_span(g, c->id);
-    if (!span.last)
-        return;
+    in_doubt_begin(&list, g, c->id);
+    for (; in_doubt_next(&list); total++) {
+        distress += list.wants_distress;
+        if (total < LISTED_MAX)
+            json_array_append_new(messages, entry_json(&list.entry, false));
+    }
+    if (in_doubt_end(&list) || !total)
+        return NULL;
+    return json_pack("{s:o, s:i, s:i, s:O}", "cause", position_text_json(slice_str(c->text)),
+                     "total", total, "distress", distress, "messages", messages);
+}
+
+/* The text repeats the list, for the copy in the mailbox and for clients that show only the text.
+ */
+static json_t *text_with_list(const json_t *listed)
+{
+    const json_t *messages = json_object_get(listed, "messages");
+    const long long unshown = x4_json_int(listed, "total") - (long long)json_array_size(messages);
+    struct buf text;
+    json_t *value;
+
     buf_init(&text, POSITION_ARENA);
-    buf_printf(&text, "%s Messages in doubt that have not been repeated: ", c->text);
-    print_list(g, span, &text);
+    buf_printf(&text, "%s Messages in doubt that have not been repeated:",
+               x4_json_text_or(listed, "cause", ""));
+    JSON_FOR_AT(i, m, messages)
+        buf_printf(&text, "%s %s (%s %s)", i ? "," : "", x4_json_text_or(m, "number", "unnumbered"),
+                   x4_json_text_or(m, "priority", ""), x4_json_text_or(m, "origin", ""));
+    if (unshown)
+        buf_printf(&text, ", and %lld more", unshown);
     buf_text(&text, ".");
-    longer = text.error ? NULL : arena_str(arena, buf_view(&text));
-    if (longer)
-        c->text = longer;
+    value = json_string(buf_cstr(&text));
     buf_free(&text);
+    return value;
+}
+
+json_t *in_doubt_case_json(const struct gateway *g, const struct position_case *c)
+{
+    const bool may_list = !c->closed_ms && (case_kind_of(c)->offers & OFFER_IN_DOUBT);
+    json_t *listed = may_list ? listed_json(g, c) : NULL;
+    json_t *shown = case_json(c);
+
+    if (!listed)
+        return shown;
+    if (x4_json_int(listed, "distress"))
+        json_object_set_new(shown, "title",
+                            json_sprintf("%s: DISTRESS (SS) IS IN DOUBT", case_kind_of(c)->title));
+    json_object_set_new(shown, "text", text_with_list(listed));
+    json_object_set_new(shown, "listed", listed);
+    return shown;
+}
+
+/* ---- the regular review ---------------------------------------------------------------------- */
+
+/* The span of an outage that has not ended may still get messages. A silence also needs its alarm
+ * for as long as it lasts. */
+static void close_if_empty(const struct gateway *g, int64_t case_id)
+{
+    struct journal *journal = station_of(g)->journal;
+    struct journal_span span;
+    int error = X4_OK;
+
+    journal_begin(journal);
+    if (read_span(g, case_id, &span) == X4_OK && span.last != INT64_MAX &&
+        !channel_has_in_doubt(station_of(g)->channel, span))
+        error = position_close_doubt(g, case_id, "closed it, because no message is left in doubt");
+    journal_end(journal, error);
+}
+
+static void postpone_expiry(const struct gateway *g, int64_t case_id)
+{
+    struct journal *journal = station_of(g)->journal;
+    struct in_doubt_list list;
+
+    journal_begin(journal);
+    in_doubt_begin(&list, g, case_id);
+    if (!list.error)
+        list.error = in_doubt_store(g, case_id, list.whole);
+    while (in_doubt_next(&list))
+        journal_put(journal, &list.entry.kept);
+    journal_end(journal, in_doubt_end(&list));
+}
+
+static size_t find_open_cases(const struct gateway *g, int64_t ids[CASE_IDS])
+{
+    struct query q =
+        state_query(state_reader(g->state), SQL("SELECT id, kind FROM cases WHERE is_open = 1"));
+    struct position_case c = {.kind = ""};
+    size_t count = 0;
+
+    while (count < CASE_IDS && query_next(&q, NULL, SQL_INTO(SQL_VAR(c.id), SQL_VAR(c.kind)))) {
+        if (case_kind_of(&c)->offers & OFFER_IN_DOUBT)
+            ids[count++] = c.id;
+    }
+    query_end(&q);
+    return count;
+}
+
+void in_doubt_review(const struct gateway *g, struct in_doubt_review *review)
+{
+    const bool is_renewal_due = llabs(clock_wall_ms() - review->renewed_ms) >= HOUR_MS;
+    int64_t ids[CASE_IDS];
+    size_t count;
+
+    if (clock_ms() < review->due_at)
+        return;
+    review->due_at = clock_ms() + SECOND_MS;
+    if (is_renewal_due)
+        review->renewed_ms = clock_wall_ms();
+    count = find_open_cases(g, ids);
+    for (size_t i = 0; i < count; i++) {
+        if (is_renewal_due)
+            postpone_expiry(g, ids[i]);
+        close_if_empty(g, ids[i]);
+    }
 }

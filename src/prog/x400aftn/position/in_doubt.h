@@ -1,16 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The messages that the case of an outage (channel/outage.c) lists as in doubt. The list grows
- * while the outage lasts, and shrinks as messages are repeated. */
+/* The messages in doubt: those that count as sent, but that a failing circuit may have lost. A case
+ * stores a span of journal entries, and lists those of its messages that have not been repeated or
+ * diverted. The list therefore shrinks by itself when the centre requests the messages. */
 #pragma once
 
 #include "prog/x400aftn/position/cases.h"
 
-/* Returns an empty span for a case that has no list, or if the list cannot be read. */
+/* The span is empty if the case has none. */
 struct journal_span in_doubt_span(const struct gateway *g, int64_t case_id);
 int in_doubt_store(const struct gateway *g, int64_t case_id, struct journal_span span);
-/* An operator's decision covers only the messages that have been sent so far. This leaves the later
- * ones in the span, for position_limit_doubt(). */
-int in_doubt_note_closing(const struct gateway *g, int64_t case_id);
+/* Within a transaction: removes the listed messages from the span. Returns their number, or an
+ * error. */
+int in_doubt_abandon(const struct gateway *g, int64_t case_id);
 bool in_doubt_has_messages(const struct gateway *g, int64_t case_id);
-/* Appends the current list to the text of an open case. */
-void in_doubt_describe(const struct gateway *g, struct position_case *c, struct arena *arena);
+
+/* Iterates over the messages of a case: distress first, and otherwise in the order of sending. */
+struct in_doubt_list {
+    struct entry entry; /* valid until the next call */
+    struct channel *channel;
+    struct journal_span whole, rest;
+    bool wants_distress;
+    struct arena arena;
+    int error;
+};
+void in_doubt_begin(struct in_doubt_list *list, const struct gateway *g, int64_t case_id);
+bool in_doubt_next(struct in_doubt_list *list);
+int in_doubt_end(struct in_doubt_list *list);
+/* Returns the number of listed messages, or an error. */
+int in_doubt_count(const struct gateway *g, int64_t case_id);
+
+/* Like case_json(), but with the messages that the case lists. */
+json_t *in_doubt_case_json(const struct gateway *g, const struct position_case *c);
+
+struct in_doubt_review {
+    int64_t due_at, renewed_ms;
+};
+/* Closes the cases that have nothing left to list, and keeps the lists of the others from expiring.
+ * The thread that executes commands must call it regularly, with a struct that is initially zero.
+ */
+void in_doubt_review(const struct gateway *g, struct in_doubt_review *review);

@@ -9,6 +9,7 @@
 #include "aviation/mtcu/mtcu.h"
 #include "aviation/mtcu/notice.h"
 #include "base/hash.h"
+#include "base/shell_word.h"
 #include "gateway/amhs/amhs.h"
 #include "gateway/settings/in_force.h"
 #include "prog/x400aftn/position/awaited.h"
@@ -31,9 +32,10 @@ struct copy {
     bool is_alarm_notice; /* This second copy has the priority SS; see unreported.h. */
 };
 
-static struct slice text_of(const struct copy *copy)
+static struct slice text_of(const struct gateway *g, const struct copy *copy,
+                            const struct settings *settings)
 {
-    json_t *shown = case_json(copy->c),
+    json_t *shown = in_doubt_case_json(g, copy->c),
            *entry = copy->e ? entry_json(copy->e, copy->is_first) : NULL;
     struct buf text;
 
@@ -47,8 +49,10 @@ static struct slice text_of(const struct copy *copy)
         entry_print(entry, &text);
     buf_printf(&text,
                "\nThis is a copy of the case. Handle it in the web console, or run: x400ctl aftn "
-               "case %lld\n",
+               "case %lld --gateway",
                (long long)copy->c->id);
+    put_shell_word(settings->name, &text);
+    buf_text(&text, "\n");
     json_decref(shown);
     json_decref(entry);
     return arena_keep(copy->arena, &text);
@@ -73,7 +77,8 @@ static const char *local_id_of(const struct copy *copy, const struct settings *s
     return id;
 }
 
-static int apdu_of(const struct copy *copy, const struct settings *settings, struct slice *out)
+static int apdu_of(const struct gateway *g, const struct copy *copy,
+                   const struct settings *settings, struct slice *out)
 {
     const struct amhs_settings *s = settings->derived;
     const bool is_apdu = copy->e && copy->e->kept.direction == JOURNAL_AMHS;
@@ -86,7 +91,7 @@ static int apdu_of(const struct copy *copy, const struct settings *settings, str
         .gateway = settings->name,
         .subject = arena_printf(copy->arena, "Case %lld: %s", (long long)copy->c->id,
                                 case_kind_of(copy->c)->title),
-        .text = text_of(copy),
+        .text = text_of(g, copy, settings),
         .original = copy->e && copy->is_first ? copy->e->kept.octets : SLICE_NONE,
         .original_name = is_apdu ? "apdu.ber" : "message.aftn",
         .is_alarm = copy->c->is_alarm,
@@ -116,7 +121,7 @@ int position_encode_alarm_notice(const struct gateway *g, const struct position_
     const struct copy copy = {c, has_entry ? &e : NULL, true, arena, .is_alarm_notice = true};
     struct why why;
     struct settings *settings = in_force_get(g, &why);
-    int error = settings ? apdu_of(&copy, settings, apdu) : X4_ECONFIG;
+    int error = settings ? apdu_of(g, &copy, settings, apdu) : X4_ECONFIG;
 
     if (!error) {
         *mts_id = mts_id_of(&copy, settings);
@@ -133,7 +138,7 @@ static void mail_case(const struct gateway *g, struct copy copy)
     struct queue_entry queued = {.time_ms = copy.c->time_ms};
     struct why why;
     struct settings *settings = in_force_get(g, &why);
-    const int error = settings ? apdu_of(&copy, settings, &queued.octets) : X4_ECONFIG;
+    const int error = settings ? apdu_of(g, &copy, settings, &queued.octets) : X4_ECONFIG;
 
     if (error)
         GATEWAY_EVENT(g, EVENT_AFTN_POSITION_FAILED,
@@ -157,6 +162,8 @@ static int notice(const struct gateway *g, struct position_case c,
     c.is_alarm |= c.is_distress;
     if (!error)
         error = case_open(g, &c, entry);
+    if (!error && c.doubt.last)
+        error = in_doubt_store(g, c.id, c.doubt);
     if (!error && case_is_critical(&c))
         error = unreported_add(g, &c);
     if (!error) {
@@ -299,8 +306,7 @@ int position_note(const struct gateway *g, const struct journal_entry *entry,
     return error;
 }
 
-int position_fault(const struct gateway *g, enum channel_fault fault,
-                   const struct journal_entry *entry, const char *words)
+static struct position_case case_of_fault(enum channel_fault fault, const char *words)
 {
     static const struct position_case cases[] = {
         [CHANNEL_UNREADABLE] = {.kind = "unreadable"},
@@ -326,16 +332,55 @@ int position_fault(const struct gateway *g, enum channel_fault fault,
     struct position_case c = cases[fault];
 
     c.text = words && *words ? words : case_kind_of(&c)->title;
-    return notice(g, c, entry, true);
+    return c;
+}
+
+/* The commands name the gateway or its connector, because a site may have several. */
+static void put_advice(enum channel_fault fault, const struct settings *s, struct buf *text)
+{
+    if (fault == CHANNEL_RESTORED) {
+        buf_text(text, " Agree on the next sequence numbers with the centre, and set them with: "
+                       "x400ctl aftn numbers --next-in N --next-out N --gateway");
+        put_shell_word(s->name, text);
+        buf_text(text, "; then run: x400ctl aftn open --gateway");
+        put_shell_word(s->name, text);
+    } else if (fault == CHANNEL_UNANSWERED && s->connector) {
+        buf_text(text, " The unconfirmed message may arrive twice if you move it to an alternate "
+                       "circuit. To do so, run: x400ctl queue reroute --in-doubt --connector");
+        put_shell_word(conf_dn_leaf(s->connector), text);
+    }
+}
+
+int position_fault(const struct gateway *g, enum channel_fault fault,
+                   const struct journal_entry *entry, const char *words)
+{
+    struct position_case c = case_of_fault(fault, words);
+    struct why why;
+    struct settings *settings = in_force_get(g, &why);
+    struct buf text;
+    int error;
+
+    buf_init(&text, POSITION_ARENA);
+    buf_text(&text, c.text);
+    if (settings)
+        put_advice(fault, settings, &text);
+    settings_unref(&settings);
+    c.text = buf_cstr(&text);
+    error = c.text ? notice(g, c, entry, true) : X4_ENOMEM;
+    buf_free(&text);
+    return error;
 }
 
 int position_doubt(const struct gateway *g, enum channel_fault fault, struct journal_span span,
                    const char *words, int64_t *case_id)
 {
-    int error = position_fault(g, fault, NULL, words);
+    struct position_case c = case_of_fault(fault, words);
+    int error;
 
-    if (!error) /* The caller's transaction keeps other threads from opening a case. */
-        error = state_row(g->state, SQL("SELECT max(id) FROM cases"), NULL,
-                          SQL_INTO(SQL_VAR(*case_id)));
-    return error ? error : in_doubt_store(g, *case_id, span);
+    c.doubt = span;
+    error = notice(g, c, NULL, true);
+    if (error)
+        return error;
+    /* The caller's transaction keeps other threads from opening a case. */
+    return state_row(g->state, SQL("SELECT max(id) FROM cases"), NULL, SQL_INTO(SQL_VAR(*case_id)));
 }

@@ -4,8 +4,8 @@
  *
  * Operators never connect to the gateway. x400d checks their rights and queues their requests, and
  * requests.c polls for them. cases.c stores the cases with the journal, and actions.c defines the
- * available actions. commands.c executes an action and records its completion in one transaction.
- * Read cases.h first. */
+ * actions, of which obstacles.c withholds those that cannot work at present. commands.c executes an
+ * action and records its completion in one transaction. Read cases.h first. */
 #pragma once
 
 #include "prog/x400aftn/channel/channel.h"
@@ -42,8 +42,9 @@ void position_keep_answering(const struct gateway *g);
  * becomes readable. */
 void position_keep_indexing(const struct gateway *g);
 
-/* The callbacks doubt(), limit_doubt() and close_doubt() of struct channel_user. */
+/* The callbacks doubt(), limit_doubt(), renew_doubt() and close_doubt() of struct channel_user. */
 int position_doubt(const struct gateway *g, enum channel_fault fault, struct journal_span span,
                    const char *words, int64_t *case_id);
 int position_limit_doubt(const struct gateway *g, int64_t case_id, int64_t last);
+int position_renew_doubt(const struct gateway *g, int64_t *case_id);
 int position_close_doubt(const struct gateway *g, int64_t case_id, const char *how);

@@ -18,6 +18,9 @@ struct request {
     struct why why; /* the error message; empty if the error code is sufficient */
 };
 
+/* Rejects the request `r` as invalid. */
+#define REFUSE(...) why_set(&r->why, X4_EINVAL, __VA_ARGS__)
+
 /* A request handler sets r->answer or returns an error. X4_ETIMEOUT means that a command may or may
  * not have taken effect. */
 typedef int request_fn(struct request *r);
@@ -45,6 +48,8 @@ struct draft {
 };
 /* Returns the message that an action on the topic would send. */
 const struct entry *acted_on(const struct topic *t);
+/* Returns true if the topic is a case of a kind that lists messages in doubt (in_doubt.h). */
+bool may_list_messages(const struct topic *t);
 /* Sets the draft's addressees from a blank-separated list. Returns false if there are none. */
 bool draft_to(struct request *r, struct draft *d, struct slice words);
 
@@ -74,19 +79,33 @@ static inline bool action_is_for_alike(const struct action *a)
     return a->effect == CLOSES_ALIKE || a->effect == CONFIRMS_ALIKE || a->effect == SENDS_ALIKE;
 }
 
-/* Looks up an action by name. If it is not available for the topic, returns NULL and lists the
- * available actions in r->why. */
+/* Looks up an action by name. If it does not apply to the topic, returns NULL and lists the
+ * available actions in r->why. The caller must still check for obstacles. */
 const struct action *action_find(struct request *r, const struct topic *t, const char *name,
                                  struct draft *d);
 /* Returns the number of open cases that a bulk action on cases similar to `c` would affect. */
 size_t action_count_alike(const struct request *r, const struct position_case *c);
-/* Returns a list of the API's type AftnAction. */
-json_t *actions_json(struct request *r, const struct topic *t);
-/* Like actions_json(), without drafts, for the actions that may be applied to many cases at once.
- */
-json_t *bulk_actions_json(struct request *r, const struct topic *t);
+/* Adds the members "actions" and "unavailable" to the JSON of a case or entry. */
+void actions_describe(struct request *r, const struct topic *t, json_t *out);
+/* Adds "bulk-actions", which may be applied to many cases at once, and "unavailable". */
+void actions_describe_for_bulk(struct request *r, const struct topic *t, json_t *out);
 /* Returns why an entry is skipped when many messages are resent, or NULL if it is not skipped. */
 const char *bulk_skip_reason(const struct entry *e);
+
+/* ---- drafts.c -------------------------------------------------------------------------------- */
+
+/* Returns a member of the command's AftnDraft, or NULL. */
+const char *draft_typed(const struct request *r, const char *name);
+int draft_complete(struct request *r, const struct action *a, struct draft *d);
+
+/* ---- obstacles.c ----------------------------------------------------------------------------- */
+
+/* Fails if the action cannot send this draft at present. */
+int obstacles_check_draft(struct request *r, const struct topic *t, const struct action *a,
+                          const struct draft *d, struct why *why);
+/* Fails if the action should not be offered at present. `d` is the draft that it proposes. */
+int obstacles_check_offer(struct request *r, const struct topic *t, const struct action *a,
+                          const struct draft *d, struct why *why);
 
 /* ---- commands.c ------------------------------------------------------------------------------ */
 
@@ -100,7 +119,17 @@ int say_done(struct request *r, const char *words);
 
 int command_set_numbers(struct request *r);
 int command_set_closed(struct request *r, bool is_closed);
-/* Within a transaction: resends the messages in doubt of a case, and sets *sent to a description.
- */
-int command_resend_in_doubt(struct request *r, const struct action *a, int64_t case_id,
-                            const char **sent);
+
+/* The action "again" or "divert" for the messages that a case lists. */
+struct resending {
+    int64_t *serials; /* the entries that can be diverted */
+    size_t count;
+    struct why obstacle; /* why the first of the other messages cannot be diverted */
+};
+/* Call this before the transaction, because it queries x400d. Fails if no message can be sent. */
+int resending_prepare(struct request *r, const struct action *a, int64_t case_id,
+                      struct resending *out);
+/* Within a transaction: sends the messages, and sets *sent to a description. Returns the number of
+ * messages that remain listed, or an error. */
+int resending_execute(struct request *r, const struct action *a, int64_t case_id,
+                      const struct resending *plan, const char **sent);

@@ -8,6 +8,7 @@
 #include "gateway/core/connection.h"
 #include "gateway/settings/in_force.h"
 #include "prog/x400aftn/passage/siblings.h"
+#include "prog/x400aftn/position/in_doubt.h"
 #include "prog/x400aftn/position/request.h"
 #include "prog/x400aftn/position/unreported.h"
 
@@ -50,8 +51,8 @@ static int answer_case(struct request *r)
 
     if (error)
         return error;
-    r->answer = case_json(&t.c);
-    json_object_set_new(r->answer, "actions", actions_json(r, &t));
+    r->answer = in_doubt_case_json(r->g, &t.c);
+    actions_describe(r, &t, r->answer);
     add_alike_counts(r, &t.c);
     if (t.entry.kept.serial)
         json_object_set_new(r->answer, "message", entry_json(&t.entry, r->sees_contents));
@@ -73,10 +74,10 @@ static int answer_entry(struct request *r)
     if (error)
         return error;
     r->answer = entry_json(&t.entry, r->sees_contents);
-    return json_object_update_new(r->answer, json_pack("{s:o, s:o, s:o}", "related",
+    actions_describe(r, &t, r->answer);
+    return json_object_update_new(r->answer, json_pack("{s:o, s:o}", "related",
                                                        entries_related(r->g, &t.entry), "cases",
-                                                       cases_of_entry(r->g, r->id), "actions",
-                                                       actions_json(r, &t)))
+                                                       cases_of_entry(r->g, r->id)))
                ? X4_EIO
                : X4_OK;
 }
@@ -303,6 +304,7 @@ void position_keep_answering(const struct gateway *g)
 {
     struct api_connection *connection = g->api ? api_connection_new() : NULL;
     json_t *answer = NULL;
+    struct in_doubt_review review = {.due_at = 0};
     int64_t next_at = 0;
     bool was_heard = false;
 
@@ -312,6 +314,7 @@ void position_keep_answering(const struct gateway *g)
         struct unreported alarms;
         unsigned status;
 
+        in_doubt_review(g, &review);
         unreported_find(g, &alarms);
         status = s ? poll_once(g, connection, s, &answer) : 0;
         settings_unref(&s);

@@ -146,6 +146,8 @@ static int compare_cases(const void *x, const void *y)
 /* The gateway lists alarms separately, but messages must be sent in their original order. */
 static void select_cases(struct bulk *b, const json_t *rows, const char *action)
 {
+    /* An obstacle concerns the proposed addressees, so the gateway must judge any others. */
+    const bool is_readdressed = args_option(&b->ctl->args, "to") != NULL;
     const size_t count = json_array_size(rows);
     json_t **sorted = calloc(count + 1, sizeof(json_t *));
 
@@ -158,10 +160,15 @@ static void select_cases(struct bulk *b, const json_t *rows, const char *action)
     qsort(sorted, count, sizeof(json_t *), compare_cases);
     for (size_t i = 0; i < count; i++) {
         const json_t *row = sorted[i];
+        const json_t *unavailable =
+            find_item(json_object_get(row, "unavailable"), "action", action);
 
-        if (find_item(json_object_get(row, "bulk-actions"), "action", action))
+        if (find_item(json_object_get(row, "bulk-actions"), "action", action) ||
+            (unavailable && is_readdressed))
             bulk_add(b, x4_json_text(row, "case"), x4_json_int(row, "time-ms"),
                      x4_json_text(row, "title"));
+        else if (unavailable)
+            bulk_skip(b, x4_json_text_or(unavailable, "reason", ""));
         else
             skip_case(b, row);
     }

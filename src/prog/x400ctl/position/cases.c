@@ -80,17 +80,36 @@ static void suggest_action(const json_t *action, const char *id, const char *gat
     buf_free(&why);
 }
 
+static void print_listed(const json_t *listed)
+{
+    static const struct column columns[] = {
+        {"entry", ">ENTRY", table_add_member},       {"number", "=NUMBER", table_add_member},
+        {"priority", "=PRIORITY", table_add_member}, {"origin", "=ORIGIN", table_add_member},
+        {"addressees", "~TO", table_add_member},     {NULL}};
+    const json_t *messages = json_object_get(listed, "messages");
+    const long long total = x4_json_int(listed, "total");
+
+    printf("\n");
+    print_line(stdout, "%lld message%s in doubt:", total, plural_s(total));
+    show_list(messages, columns, NULL);
+    if (total > (long long)json_array_size(messages))
+        print_line(stdout, "Only the first %zu are shown.", json_array_size(messages));
+}
+
 static void print_case(const json_t *c, const char *gateway)
 {
     const json_t *closed = json_object_get(c, "closed"), *subject = json_object_get(c, "subject");
-    const json_t *message = json_object_get(c, "message");
+    const json_t *message = json_object_get(c, "message"), *listed = json_object_get(c, "listed");
     const char *id = x4_json_text_or(c, "case", ""), *address = x4_json_text(c, "address");
     const bool rings = x4_json_flag(c, "alarm") && !closed;
     const char *tone = rings ? "bad" : "warn";
 
     print_verdict(closed ? "idle" : tone, "%s %s: %s", rings ? "ALARM, case" : "Case", id,
                   x4_json_text_or(c, "title", ""));
-    print_member_fact("What", c, "text");
+    if (listed)
+        print_member_fact("What", listed, "cause");
+    else
+        print_member_fact("What", c, "text");
     print_time_fact("Opened", x4_json_int(c, "time-ms"));
     print_time_fact("Closed", x4_json_int(closed, "time-ms"));
     if (closed)
@@ -98,7 +117,12 @@ static void print_case(const json_t *c, const char *gateway)
                    x4_json_text_or(closed, "how", ""));
     if (x4_json_int(c, "alike") > (closed ? 0 : 1))
         print_fact("Like it", "%lld open", x4_json_int(c, "alike"));
+    JSON_FOR(action, json_object_get(c, "unavailable"))
+        print_fact("Not now", "%s: %s", x4_json_text_or(action, "action", ""),
+                   x4_json_text_or(action, "reason", ""));
     position_print_entry(message);
+    if (listed)
+        print_listed(listed);
     if (subject) {
         printf("\n%s:\n", caption("The message that it is about"));
         position_print_entry(subject);

@@ -106,7 +106,10 @@ export function JournalBar({
 
 const HANDLE = { verb: 'Handle', done: 'handled', one: 'case', many: 'cases' };
 
-function whySkipped({ title, 'bulk-actions': offered = [] }: Api.AftnCase, action: string) {
+function whySkipped(c: Api.AftnCase, action: string) {
+  const { title, 'bulk-actions': offered = [] } = c;
+  const unavailable = c.unavailable?.find((other) => other.action === action);
+  if (unavailable) return unavailable.reason;
   if (!offered.length) return `“${title}” must be handled individually`;
   if (!action || offered.some((offer) => offer.action === action)) return undefined;
   return `“${title}” does not offer this action`;

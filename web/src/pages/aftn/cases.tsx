@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cases that need a person. Their words and their actions come from the gateway.
+import { useEffect, useState } from 'preact/hooks';
 import { call } from '../../api';
 import { plural, withQuery, type Query } from '../../format';
 import { useApi } from '../../resource';
@@ -23,7 +24,7 @@ import { BulkBar } from '../bulk/bar';
 import { AftnMap } from '../directory/aftn-map';
 import { usePaging } from '../mailboxes/paging';
 import { HandleCases } from './bulk';
-import { aftnHref, Message } from './journal';
+import { aftnHref, Message, priorityColumn } from './journal';
 import { Actions, ordersGiven } from './orders';
 
 interface Props {
@@ -55,12 +56,48 @@ const CLOSED: Column<Api.AftnCase>[] = [
   { title: 'Closed by', width: 100, optional: true, cell: (c) => c.closed?.by },
 ];
 
+const LISTED: Column<Api.AftnEntry>[] = [
+  priorityColumn,
+  { title: 'Origin', width: 150, cell: (e) => e.origin },
+  { title: 'Addressees', width: 100, grow: 1, cell: (e) => e.addressees },
+  { title: 'Number', width: 80, optional: true, cell: (e) => e.number },
+  { title: 'Sent', width: 100, optional: true, cell: (e) => <Time ms={e['time-ms']} /> },
+];
+
+const REFRESH_MS = 3000;
+
+function Listed({ gateway, listed }: { gateway: string; listed: Api.AftnListed }) {
+  return (
+    <Section title={`${plural(listed.total, 'message')} in doubt`}>
+      <Grid
+        label="Messages in doubt"
+        columns={LISTED}
+        rows={listed.messages}
+        id={(e) => e.entry}
+        href={(e) => aftnHref(gateway, 'journal', e.entry)}
+      />
+      {listed.total > listed.messages.length && (
+        <p>Only the first {listed.messages.length} are shown.</p>
+      )}
+    </Section>
+  );
+}
+
 function Case({ gateway: { name, channel }, tab, id }: Required<Props>) {
+  const [isLive, setLive] = useState(false);
   const found = useApi(
     'GET /v1/aftn/cases/{id}',
     { path: { id }, query: { gateway: name } },
-    { on: [ordersGiven.value, channel?.alarms] },
+    {
+      on: [ordersGiven.value, channel?.alarms, channel?.problem],
+      every: isLive ? REFRESH_MS : undefined,
+    },
   );
+  // A list changes during an outage. Other cases are not polled, because each reading of a message
+  // is logged.
+  useEffect(() => {
+    if (found.data) setLive(!found.data.closed && !found.data.message);
+  }, [found.data]);
   const section = (title: string, entry?: Api.AftnEntry) =>
     entry && (
       <Section
@@ -83,7 +120,7 @@ function Case({ gateway: { name, channel }, tab, id }: Required<Props>) {
             }
           >
             <Notice tone={toneOf(c)}>
-              <Text>{c.text}</Text>
+              <Text>{c.listed?.cause ?? c.text}</Text>
               {c.closed && (
                 <p>
                   <Time ms={c.closed['time-ms']} />{' '}
@@ -92,7 +129,13 @@ function Case({ gateway: { name, channel }, tab, id }: Required<Props>) {
               )}
             </Notice>
             <Actions gateway={name} actions={c.actions} about={{ case: id }} ofCase={c} />
+            {c.unavailable?.map(({ action, label, reason }) => (
+              <p key={action} class="aftn-unavailable">
+                <Text>{`“${label}” is not possible now: ${reason}.`}</Text>
+              </p>
+            ))}
           </Section>
+          {c.listed && <Listed gateway={name} listed={c.listed} />}
           {section('Message', c.message)}
           {section('Referenced message', c.subject)}
           {c.kind === 'asymmetric-mapping' && (

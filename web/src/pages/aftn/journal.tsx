@@ -43,15 +43,17 @@ const CHIPS = {
   Distress: 'priority:ss',
 };
 
+export const priorityColumn: Column<Api.AftnEntry> = {
+  title: 'Priority',
+  width: 64,
+  cell: (e) => (e.priority === 'SS' ? <State tone="bad">SS</State> : e.priority),
+};
+
 const COLUMNS: Column<Api.AftnEntry>[] = [
   { title: 'Time', width: 100, cell: (e) => <Time ms={e['time-ms']} /> },
   { title: 'Direction', width: 90, cell: (e) => WAYS[e.direction] },
   { title: 'Number', width: 80, cell: (e) => e.number },
-  {
-    title: 'Priority',
-    width: 64,
-    cell: (e) => (e.priority === 'SS' ? <State tone="bad">SS</State> : e.priority),
-  },
+  priorityColumn,
   { title: 'Origin', width: 150, cell: (e) => e.origin ?? e['subject-origin'] },
   { title: 'Addressees', width: 100, grow: 1, optional: true, cell: (e) => e.addressees },
   { title: 'Action', width: 120, grow: 2, optional: true, cell: (e) => e.action },

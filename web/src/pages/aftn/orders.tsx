@@ -181,6 +181,11 @@ const ALIKE_BUTTONS: Record<string, string> = {
   'give-up-alike': 'Abandon all',
 };
 
+const notification = (abandoned?: Api.AftnCase) =>
+  abandoned?.kind === 'unconfirmed'
+    ? 'An originator in the AMHS gets a non-delivery report.'
+    : 'This action does not notify any originator.';
+
 function AlikeDialog({
   gateway,
   action,
@@ -211,15 +216,19 @@ function AlikeDialog({
       )}
       {givesUp && (
         <p>
-          <strong>The affected messages will not be sent</strong>, and this action does not notify
-          their originators.
+          <strong>The affected messages will not be sent.</strong> {notification(like)}
         </p>
       )}
     </Dialog>
   );
 }
 
-function GiveUpDialog({ gateway, action, about, onClose }: ActionProps) {
+function GiveUpDialog(props: ActionProps & { ofCase?: Api.AftnCase }) {
+  const { gateway, action, about, ofCase, onClose } = props;
+  const listed = ofCase?.listed;
+  const distress = listed?.distress
+    ? `, including ${plural(listed.distress, 'distress message')}`
+    : '';
   const [comment, setComment] = useState('');
   async function run() {
     await order(gateway, { ...about, action: action.action, comment: comment || undefined });
@@ -232,8 +241,12 @@ function GiveUpDialog({ gateway, action, about, onClose }: ActionProps) {
       submit={{ label: 'Abandon', kind: 'danger', run }}
     >
       <p>
-        <strong>The message will not be sent</strong>, and this action does not notify its
-        originator.
+        <strong>
+          {listed
+            ? `${plural(listed.total, 'listed message')} will not be sent again${distress}.`
+            : 'The message will not be sent.'}
+        </strong>{' '}
+        {notification(ofCase)}
       </p>
       <TextField label="Reason" value={comment} onChange={setComment} />
     </Dialog>
@@ -276,7 +289,7 @@ export function Actions(props: {
         (chosen.action === 'add-user' && row ? (
           <UserDialog {...common} action={chosen} row={row} />
         ) : chosen.action === 'give-up' ? (
-          <GiveUpDialog {...common} action={chosen} />
+          <GiveUpDialog {...common} action={chosen} ofCase={ofCase} />
         ) : isForAlike(chosen) && ofCase ? (
           <AlikeDialog {...common} action={chosen} like={ofCase} />
         ) : (
