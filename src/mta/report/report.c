@@ -240,9 +240,11 @@ static bool can_return_content(const struct mta_work *w)
     return false;
 }
 
+/* The copy that a redirection or a list makes has no source of its own. */
 static bool has_come_back(const struct mta_work *w)
 {
-    return *w->source != '\0' && mta_is_own_identifier(w->mta, &mta_work_envelope(w)->identifier);
+    return *w->root->source != '\0' &&
+           mta_is_own_identifier(w->mta, &mta_work_envelope(w)->identifier);
 }
 
 /* Routes the report, and adds its items to those of its subject. */
