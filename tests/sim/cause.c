@@ -35,6 +35,18 @@ unsigned sim_arrivals(const struct sim_world *w, uint64_t id, int node)
     return count;
 }
 
+bool sim_has_reached(const struct sim_world *w, uint64_t id, int node)
+{
+    SIM_NOTES(n, w)
+    {
+        const bool is_reception = n->seen == SIM_ARRIVED || n->seen == SIM_DUPLICATE;
+
+        if (is_reception && n->id == id && n->node == node && !n->is_in_doubt)
+            return true;
+    }
+    return false;
+}
+
 /* Several items of one object may go to a peer, so a confirmation says nothing of a later transfer.
  */
 bool sim_is_confirmed(const struct sim_world *w, const struct sim_note *begun)
@@ -330,10 +342,10 @@ bool sim_excuse_doubt(struct sim_world *w, const struct sim_letter *l, const str
     const struct sim_note *sent = doubt_before(w, g, 0);
     const bool expired = g->diagnostic == MTS_MAXIMUM_TIME_EXPIRED;
 
-    if (sent && g->reason == MTS_TRANSFER_FAILURE && !expired)
-        return sim_excuse(w, SIM_X_GIVEN_UP_IN_DOUBT, l->serial);
     if (could_not_ask(w, g) && (expired || g->diagnostic == MTS_UNABLE_TO_DOWNGRADE))
         return sim_excuse(w, SIM_X_CANNOT_ASK, l->serial);
+    if (sent && g->reason == MTS_TRANSFER_FAILURE && !expired)
+        return sim_excuse(w, SIM_X_GIVEN_UP_IN_DOUBT, l->serial);
     if (sent && g->reason == MTS_TRANSFER_FAILURE && has_missed_its_hour(w, l, g, sent))
         return sim_excuse(w, SIM_X_EXPIRED_IN_DOUBT, l->serial);
     return ((g->reason == MTS_TRANSFER_FAILURE && !expired) ||

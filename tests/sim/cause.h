@@ -21,6 +21,8 @@ bool sim_is_nobodys_code(const struct sim_world *world, int address,
                          const struct sim_note *given_up);
 /* How often it has come to a node, or been made there. */
 unsigned sim_arrivals(const struct sim_world *world, uint64_t id, int node);
+/* Has the node durably received it, or dropped it as a duplicate? */
+bool sim_has_reached(const struct sim_world *world, uint64_t id, int node);
 
 /* Has the peer of a transfer confirmed the last transfer of that object? */
 bool sim_is_confirmed(const struct sim_world *world, const struct sim_note *begun);
