@@ -47,6 +47,9 @@ enum mts_result mts_result_of_failure(const char *reason, const char *diagnostic
         return MTS_RESULT_ABANDONED;
     if (diagnostic && strcmp(diagnostic, mts_diagnostic_text(MTS_MAXIMUM_TIME_EXPIRED)) == 0)
         return MTS_RESULT_ABANDONED;
+    /* The copy that has looped may be a second one, such as a list has sent to itself. */
+    if (diagnostic && strcmp(diagnostic, mts_diagnostic_text(MTS_LOOP_DETECTED)) == 0)
+        return MTS_RESULT_ABANDONED;
     return MTS_RESULT_FAILED;
 }
 
@@ -220,6 +223,13 @@ static bool is_redirected(struct solver *s, const struct mts_reported_result *re
     return strcmp(key_of(s, report->intended), key_of(s, report->address)) != 0;
 }
 
+/* This MTA may have stopped or abandoned a recipient after a transfer that was not confirmed. */
+static bool may_have_left(enum mts_result result)
+{
+    return result == MTS_RESULT_RELAYED || result == MTS_RESULT_STOPPED ||
+           result == MTS_RESULT_ABANDONED;
+}
+
 /* Returns the recipient for whom a report with an unexpected address has come. A recipient that has
  * not left this MTA is ruled out, because the reporting MTA may have renumbered another one. */
 static size_t find_by_elimination(const struct solver *s, size_t numbered)
@@ -230,8 +240,7 @@ static size_t find_by_elimination(const struct solver *s, size_t numbered)
         return s->only_recipient;
     if (successor == MTS_NO_RECIPIENT)
         return MTS_NO_RECIPIENT;
-    return s->message->recipients[successor].result == MTS_RESULT_RELAYED ? numbered
-                                                                          : MTS_NO_RECIPIENT;
+    return may_have_left(s->message->recipients[successor].result) ? numbered : MTS_NO_RECIPIENT;
 }
 
 static void assign_report(struct solver *s, struct mts_reported_result *report)

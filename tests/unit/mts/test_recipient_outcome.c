@@ -92,6 +92,10 @@ static const struct outcome_case {
      {{ANN, ABANDONED}},
      {{DELIVERED, ONE, .number = 1}},
      "delivered? delivered"},
+    {"also among several recipients",
+     {{ANN, ABANDONED}, {BOB, STOPPED}},
+     {{DELIVERED, ONE, .number = 1}, {DELIVERED, TWO, .number = 2}},
+     "delivered? delivered? delivered delivered"},
     {"an alias fails",
      {{ANN, RELAYED}, {BOB, RELAYED}},
      {{FAILED, ONE, .number = 2}},
@@ -263,6 +267,7 @@ static void a_failed_transfer_does_not_prove_that_nothing_arrived(void **state)
     assert_int_equal(mts_result_of_failure("transfer-failure", NULL), ABANDONED);
     assert_int_equal(mts_result_of_failure("unable-to-transfer", "maximum-time-expired"),
                      ABANDONED);
+    assert_int_equal(mts_result_of_failure("unable-to-transfer", "loop-detected"), ABANDONED);
     assert_int_equal(mts_result_of_failure("unable-to-transfer", "unrecognised-OR-name"), FAILED);
     assert_int_equal(mts_result_of_failure(NULL, NULL), FAILED);
 }
