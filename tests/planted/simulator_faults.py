@@ -301,6 +301,39 @@ OF_HARDSHIPS = {
         'a redirection without the mark is a loop': [
             ('src/mts/loop.c', 'return recent && unmarked >= r->visits;', 'return false;')],
     },
+    'reports': {
+        "a member's failure is shown as its list's": [
+            ('src/mts/recipient_outcome.c', 'evidence->is_list ? MTS_RESULT_EXPANDED',
+             'false ? MTS_RESULT_EXPANDED')],
+        'the report on an alias is shown for nobody': [
+            ('src/mts/recipient_outcome.c', 'find_by_elimination(s, numbered);',
+             'find_by_elimination(s, MTS_NO_RECIPIENT);')],
+        'an alias is shown as returned after its delivery': [
+            ('src/mts/recipient_outcome.c', 'return indirect >= MTS_RESULT_EXPANDED;', 'return false;')],
+        'a deletion is shown in place of a reported delivery': [
+            ('src/mts/recipient_outcome.c', 'if (report->result <= named->result)',
+             'if (report->result <= named->result || named->result == MTS_RESULT_STOPPED)')],
+        'the last report is shown': [
+            ('src/mts/recipient_outcome.c', 'if (report->result <= named->result)',
+             'if (report->result == named->result)')],
+        "a report is shown for its number's owner": [
+            ('src/mts/recipient_outcome.c', '.evidence == MTS_DIRECT_EVIDENCE;',
+             '.evidence != MTS_NO_EVIDENCE;')],
+        'a handover is shown as final': [
+            ('src/management/tracking/reported_outcomes.c', 'report.result = MTS_RESULT_HANDED_OVER;',
+             'report.result = MTS_RESULT_DELIVERED;')],
+        'the bounce after a handover is a duplicate': [
+            ('src/mta/dedup/dedup.c', '(is_own_failure && was_reported_as(',
+             '((is_own_failure || true) && was_reported_as(')],
+        'no report is shown on a letter that came back': [
+            ('src/mta/report/report.c', '*w->root->source !=', '*w->source !=')],
+        "a member's failure is shown as safe to resend": [
+            ('src/mts/recipient_outcome.c', 'MTS_RESULT_FAILED && !r->is_indirect', 'MTS_RESULT_FAILED')],
+        'a loop is shown as safe to resend': [
+            ('src/mts/recipient_outcome.c', 'mts_diagnostic_text(MTS_LOOP_DETECTED)', '"none"')],
+        'a bounce in doubt is shown as safe to resend': [
+            ('src/mta/send/peer_check.c', 'w->replaced->waits > 0;', 'false;')],
+    },
     'team': {
         'a team cannot stand in for its member': [
             ('src/mta/decide/list_deputy.c', 'return taker != NOBODY;', 'return false;')],

@@ -98,6 +98,20 @@ static const struct {
                           "node had not yet read all items of the queue"},
     [SIM_X_CLOCK_SET_BACK] = {"clock-set-back",
                               "the later letter arrived first by the clock of the MTA"},
+    [SIM_X_DELIVERY_UNREPORTED] = {"delivery-unreported",
+                                   "one copy was given up or deleted, another reached the "
+                                   "recipient, and no report of that delivery had arrived"},
+    [SIM_X_HANDED_OVER] = {"handed-over",
+                           "a gateway reported a handover, and its bounce had not arrived"},
+    [SIM_X_LIST_LIKE_AN_ALIAS] = {"list-like-an-alias",
+                                  "the only report with the number of a remote list was the "
+                                  "failure of one member, and 1984 P1 had dropped its history"},
+    [SIM_X_ALIAS_UNCONFIRMED] = {"alias-unconfirmed",
+                                 "a report with another address and no history came before the "
+                                 "transfer was confirmed, for a letter with several recipients"},
+    [SIM_X_RENUMBERED] = {"renumbered",
+                          "a report had neither the address nor the number of its recipient, and "
+                          "no report had the address of the recipient that is shown"},
     [SIM_X_TERMS_CHANGED] =
         {"terms-changed",
          "the body parts that the connector allows were changed while the text waited"},

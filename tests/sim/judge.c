@@ -125,6 +125,24 @@ static bool is_reported(const struct case_ *c)
     return c->steered->deleted && !f->delivered && excuse(c, SIM_X_DELETED);
 }
 
+/* This includes a bounce that follows a gateway's report of a handover. */
+static bool is_bounce_passed_on(const struct case_ *c)
+{
+    const int originator = (int)sim_get(c->letter->entry, "node");
+
+    if (!c->robot || !c->report || c->fate->has_robots_bounce || c->fate->reported_failed)
+        return true;
+    SIM_NOTES(n, c->world)
+    {
+        const bool is_bounce = n->seen == SIM_ROBOT_REPORTED && n->reason != SIM_NO_FAILURE;
+
+        if (is_bounce && n->serial == c->letter->serial && n->address == c->to &&
+            sim_has_reached(c->world, n->report, originator))
+            return false;
+    }
+    return true;
+}
+
 /* ---- and only once --------------------------------------------------------------------------- */
 
 static bool is_taken(const struct case_ *c, const struct sim_note *n)
@@ -431,6 +449,8 @@ static const struct {
     {"at-most-once", is_delivered_once, "no recipient has a message twice, or a probe at all"},
     {"reported-once", is_reported_once, "no outcome is reported twice"},
     {"reported", is_reported, "a report that was asked for comes"},
+    {"bounce-passed-on", is_bounce_passed_on,
+     "a robot's bounce that reaches the originator's MTA reaches the originator"},
     {"report-wanted", is_wanted, "no report comes that was not asked for (X.411 8.2.1.1.1.22)"},
     {"consistent", is_consistent, "what is reported is what happened"},
     {"deserved", is_deserved, "who exists is not reported on as failed without a cause"},

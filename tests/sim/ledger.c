@@ -389,6 +389,17 @@ static struct sim_fate *fate_of(struct collecting *c, struct sim_letter *l, json
     return &l->fate[number - 1];
 }
 
+/* A robot's numbers are unreliable, so only the address counts. */
+static void take_robots_result(struct sim_letter *l, const json_t *result)
+{
+    const int address = sim_address_in(slice_str(x4_json_text_or(result, "address", "")));
+
+    for (unsigned i = 0; i < l->entry->to_count; i++) {
+        if (l->entry->to[i] == address && !x4_json_flag(result, "delivered"))
+            l->fate[i].has_robots_bounce = true;
+    }
+}
+
 static void take_report(struct collecting *c, struct sim_letter *l, const json_t *report)
 {
     const json_t *r;
@@ -400,9 +411,10 @@ static void take_report(struct collecting *c, struct sim_letter *l, const json_t
     {
         struct sim_fate *f;
 
-        /* A robot's numbers are unreliable. The journal says whom its reports are about. */
-        if (x4_json_text_is(r, "supplementary", SIM_FROM_ROBOT))
+        if (x4_json_text_is(r, "supplementary", SIM_FROM_ROBOT)) {
+            take_robots_result(l, r);
             continue;
+        }
         f = fate_of(c, l, json_integer_value(json_object_get(r, "number")));
         if (!f)
             continue;

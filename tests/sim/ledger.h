@@ -20,6 +20,7 @@ struct sim_fate {
     unsigned delivered;
     unsigned reported_delivered, reported_failed;
     int64_t reason, diagnostic; /* of the last report of a failure */
+    bool has_robots_bounce;     /* The originator has it. The members above omit robots' reports. */
 };
 
 /* What operators did to an item that was for one recipient, or reported on him. */
@@ -109,4 +110,6 @@ size_t sim_ledger_collect_from(struct sim_world *world, struct sim_node *node, i
 void sim_ledger_judge(struct sim_world *world);
 /* The part of that which is about links with keep-order. */
 void sim_ledger_judge_order(struct sim_world *world);
+/* Compares the outcomes that the MTAs show with what really happened. They must be running. */
+void sim_ledger_judge_outcomes(struct sim_world *world);
 void sim_ledger_free(struct sim_ledger *ledger);

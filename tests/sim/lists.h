@@ -14,6 +14,7 @@ enum {
     SIM_REACH = SIM_TO * (SIM_LISTS + 1), /* recipients and members of a letter */
 };
 
+struct sim_fate;
 struct sim_letter;
 struct sim_member_fact;
 
@@ -44,4 +45,7 @@ bool sim_is_among(int recipient, const int *all, unsigned count);
 /* An entry of the mailbox of a user (node * 100 + user). */
 void sim_lists_take(struct sim_world *world, const struct sim_letter *letter, int mailbox,
                     const json_t *entry);
+/* Counts the copies in a member's mailbox, and the reports on the member in the originator's. */
+struct sim_fate sim_lists_fate(const struct sim_world *world, const struct sim_letter *letter,
+                               int member);
 void sim_lists_judge(struct sim_world *world, const struct sim_letter *letter);

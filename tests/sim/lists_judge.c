@@ -56,6 +56,23 @@ void sim_lists_take(struct sim_world *w, const struct sim_letter *l, int mailbox
     }
 }
 
+struct sim_fate sim_lists_fate(const struct sim_world *w, const struct sim_letter *l, int member)
+{
+    const int64_t originator = sim_get(l->entry, "node") * 100 + sim_get(l->entry, "from");
+    struct sim_fate fate = {.delivered = 0};
+
+    for (size_t i = 0; i < w->ledger.member_fact_count; i++) {
+        const struct sim_member_fact *f = &w->ledger.member_fact[i];
+
+        if (f->member != sim_absent_member(w->plan, member) || strcmp(f->mts_id, l->mts_id) != 0)
+            continue;
+        fate.delivered += f->kind == DELIVERED;
+        fate.reported_delivered += f->kind == TOLD_DELIVERED && f->mailbox == originator;
+        fate.reported_failed += f->kind == TOLD_FAILED && f->mailbox == originator;
+    }
+    return fate;
+}
+
 /* ---- what is known of a letter --------------------------------------------------------------- */
 
 struct case_ {

@@ -22,6 +22,8 @@ sim_wrapped += '-Wl,--wrap=mta_decision_confirm,--wrap=mta_decision_init,--wrap=
 sim_wrapped += '-Wl,--wrap=mta_item_reroute,--wrap=mta_item_decide'
 sim_sources += ['list_circle.c', 'withheld_trace.c']
 sim_wrapped += '-Wl,--wrap=mta_check_trace'
+sim_sources += ['shown.c', 'shown_judge.c']
+sim_wrapped += '-Wl,--wrap=store_scan_track_after'
 sim_sources += 'chance.c'
 sim_wrapped += '-Wl,--wrap=getrandom'
 # gcc's own copying of a disk's blocks is much slower than the C library's.

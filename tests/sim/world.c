@@ -603,6 +603,8 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     sim_inspect(w);
     if (!result->failed)
         sim_ledger_judge(w);
+    if (!result->failed)
+        sim_ledger_judge_outcomes(w);
     end(w);
     free(w);
     check_memory(result, &before);
