@@ -240,11 +240,24 @@ static bool can_return_content(const struct mta_work *w)
     return false;
 }
 
-/* The copy that a redirection or a list makes has no source of its own. */
-static bool has_come_back(const struct mta_work *w)
+static bool reports_redirection(const struct mta_work *report)
 {
-    return *w->root->source != '\0' &&
-           mta_is_own_identifier(w->mta, &mta_work_envelope(w)->identifier);
+    const struct ber_list *results = &report->apdu.report.content.recipients;
+
+    for (size_t i = 0; i < results->count; i++) {
+        if (BER_ITEM(*results, struct mts_reported_recipient, i)->originally_intended)
+            return true;
+    }
+    return false;
+}
+
+/* The copy that a redirection or a list makes has no source of its own. Once a redirected copy has
+ * been queued, only its history can show whom it was meant for. */
+static bool may_have_come_back(const struct mta_work *w, const struct mta_work *report)
+{
+    if (!mta_is_own_identifier(w->mta, &mta_work_envelope(w)->identifier))
+        return false;
+    return *w->root->source != '\0' || (w->root->replaced && reports_redirection(report));
 }
 
 /* Routes the report, and adds its items to those of its subject. */
@@ -263,7 +276,7 @@ static void place(struct mta_work *subject, const struct mts_report_params *p,
     mta_derive_put(subject, report, with_content);
     subject->root->counters->reports_made++;
     tell(subject, p, which, report);
-    mta_track_report_made(report, mta_report_subject(report), has_come_back(subject));
+    mta_track_report_made(report, mta_report_subject(report), may_have_come_back(subject, report));
     if (!mta_decide_report(report))
         dead_letter_subject(subject);
     mta_derive_end(subject, report);
