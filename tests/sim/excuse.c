@@ -104,8 +104,8 @@ static const struct {
     [SIM_X_HANDED_OVER] = {"handed-over",
                            "a gateway reported a handover, and its bounce had not arrived"},
     [SIM_X_LIST_LIKE_AN_ALIAS] = {"list-like-an-alias",
-                                  "the only report with the number of a remote list was the "
-                                  "failure of one member, and 1984 P1 had dropped its history"},
+                                  "1984 P1 had dropped the history of a remote list, and the "
+                                  "failure of one member was the only report that pointed to it"},
     [SIM_X_ALIAS_UNCONFIRMED] = {"alias-unconfirmed",
                                  "a report with another address and no history came before the "
                                  "transfer was confirmed, for a letter with several recipients"},

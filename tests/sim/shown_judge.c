@@ -23,6 +23,7 @@ struct result {
     int64_t record; /* the number of its tracking record; 0 if the MTA has stored none */
     uint64_t report;
     int address, intended;
+    int first_list;      /* in the report's expansion history */
     int64_t number;      /* in the report */
     int64_t true_number; /* of the letter's recipient that has led to the result */
     bool is_delivery, is_handover;
@@ -164,6 +165,7 @@ static void add_recorded_result(struct case_ *c, const json_t *detail)
                       .report = sim_id(slice_str(x4_json_text_or(detail, "report", ""))),
                       .address = address_in(detail, "address"),
                       .intended = address_in(detail, "intended"),
+                      .first_list = address_in(detail, "via-list"),
                       .number = x4_json_int(detail, "recipient"),
                       .true_number = x4_json_int(detail, "recipient"),
                       .is_delivery = x4_json_flag(detail, "delivered"),
@@ -262,6 +264,37 @@ static bool is_only_handover_known(const struct case_ *c, const struct recipient
     return is_handed_over && !has_bounced;
 }
 
+/* Returns true if the originator's MTA has itself sent a copy to this address, for a list or as a
+ * deputy. */
+static bool was_addressed_here(const struct case_ *c, int address)
+{
+    const int member = sim_absent_member(c->world->plan, address);
+
+    if (member != address && member / 100 == c->node->number)
+        return true;
+    SIM_NOTES(n, c->world)
+    {
+        const struct sim_entry *list;
+
+        if (n->seen != SIM_EXPANDED || n->id != c->id || n->node != c->node->number)
+            continue;
+        list = sim_list_of(c->world->plan, n->address);
+        if (list && sim_is_among(member, list->to, list->to_count))
+            return true;
+    }
+    return false;
+}
+
+/* An address or a history outranks the number, which another MTA may have changed. */
+static bool points_elsewhere(const struct case_ *c, const struct result *result,
+                             const struct recipient *list)
+{
+    if (result->first_list)
+        return result->first_list != list->address;
+    return result->number != list->number || is_named(c, result->address) ||
+           was_addressed_here(c, result->address);
+}
+
 /* All that is known of a list is the failure of one address, with the number of the list. The
  * report on an alias looks the same. */
 static bool is_list_like_an_alias(const struct case_ *c, const struct recipient *list)
@@ -274,7 +307,7 @@ static bool is_list_like_an_alias(const struct case_ *c, const struct recipient 
     {
         if (result->address == list->address)
             return false;
-        if (result->number != list->number || is_named(c, result->address))
+        if (points_elsewhere(c, result, list))
             continue;
         if (result->has_list_history || result->is_delivery ||
             (failure && failure->address != result->address))
