@@ -332,7 +332,7 @@ OF_HARDSHIPS = {
         'a loop is shown as safe to resend': [
             ('src/mts/recipient_outcome.c', 'mts_diagnostic_text(MTS_LOOP_DETECTED)', '"none"')],
         'a bounce in doubt is shown as safe to resend': [
-            ('src/mta/send/peer_check.c', 'w->replaced->waits > 0;', 'false;')],
+            ('src/mta/decide/failure.c', 'failure.reason = MTS_TRANSFER_FAILURE;', '')],
     },
     'team': {
         'a team cannot stand in for its member': [
