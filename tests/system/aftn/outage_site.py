@@ -3,7 +3,7 @@
 from aftn.test_aftn_answers import SPARE
 from aftn.test_aftn_last_received import MINUTE, say
 from aftn.test_half_working_circuits import PATIENCE, Site
-from harness.aftn import Message
+from harness.aftn import Message, service
 from harness.amhs import address, outward
 from harness.mta import wait_for
 from harness.received import Received
@@ -47,9 +47,16 @@ class OutageSite(Site):
     def pass_ten_minutes(self):
         self.x.calendar.advance(10 * MINUTE)
         if self.x.calendar.now() // DAY > self.day:
-            self.day += 1
-            self.centre.next_number = self.centre.expected = 1
+            self.begin_day()
         self.check()
+
+    def begin_day(self):
+        centre = self.centre
+        totals = service(f'SVC LR IBA{centre.expected - 1:04} LS BIA{centre.next_number - 1:04}')
+        self.day += 1
+        centre.next_number = centre.expected = 1
+        if self.fault in (None, 'deaf'):
+            say(self.x, totals)
 
     def approach_midnight(self, minutes):
         """The gateway is stopped meanwhile, so that it misses no channel check."""
