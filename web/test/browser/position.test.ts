@@ -142,11 +142,8 @@ test('with two gateways nothing is hidden, and letters are typed as on a telepri
 
   await ada.open('/aftn');
   await ada.click(ada.row(/Unknown originator.*181031/));
-  await ada.click('Send all similar messages again…');
-  await ada.click('Send all');
-  await ada.sees(/QQAAFTAA has no mapping/);
+  await ada.sees(/“Send all similar messages again” is not possible now: QQAAFTAA has no mapping/);
   await look('aftn-again-alike');
-  await ada.click('Cancel');
   await ada.click('Confirm');
   await ada.sees(/the case remains open until the message is sent or abandoned/);
   await ada.click('Abandon the message…');
