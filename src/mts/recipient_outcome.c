@@ -30,6 +30,7 @@ struct index {
 struct indirect_evidence {
     const struct mts_reported_result *report; /* NULL if there is none */
     bool is_list, has_failure, has_success;
+    bool was_forwarded; /* A delivery report names it as the intended recipient. */
 };
 
 struct solver {
@@ -270,8 +271,12 @@ static void assign_report(struct solver *s, struct mts_reported_result *report)
     report->on_behalf = successor_of(s, on_behalf);
     if (report->on_behalf == report->named)
         report->on_behalf = MTS_NO_RECIPIENT;
-    if (report->on_behalf != MTS_NO_RECIPIENT && shows_list)
+    if (report->on_behalf == MTS_NO_RECIPIENT)
+        return;
+    if (shows_list)
         s->indirect[report->on_behalf].is_list = true;
+    else if (intended != MTS_NO_RECIPIENT && report->result == MTS_RESULT_DELIVERED)
+        s->indirect[report->on_behalf].was_forwarded = true;
 }
 
 /* Appends one recipient for each reported address that matches no recipient. */
@@ -340,8 +345,10 @@ static void conclude(struct mts_recipient_outcome *r, const struct indirect_evid
     if (evidence->report) {
         const enum mts_result indirect =
             evidence->is_list ? MTS_RESULT_EXPANDED : evidence->report->result;
+        /* As with a direct delivery, the failure is then about another copy. */
+        const bool is_failure_outdated = r->result == MTS_RESULT_FAILED && evidence->was_forwarded;
 
-        if (does_indirect_result_apply(r->result, indirect)) {
+        if (is_failure_outdated || does_indirect_result_apply(r->result, indirect)) {
             r->result = indirect;
             r->report = evidence->report;
             r->is_indirect = true;
