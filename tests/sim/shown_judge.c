@@ -300,6 +300,7 @@ static bool points_elsewhere(const struct case_ *c, const struct result *result,
 static bool is_list_like_an_alias(const struct case_ *c, const struct recipient *list)
 {
     const struct result *failure = NULL;
+    int member = 0; /* the address of the reports that can only be about this list */
 
     if (!list->is_list || list->has_it_here)
         return false;
@@ -307,12 +308,13 @@ static bool is_list_like_an_alias(const struct case_ *c, const struct recipient 
     {
         if (result->address == list->address)
             return false;
+        if (result->number == list->number && !result->is_delivery && !result->has_list_history)
+            failure = result;
         if (points_elsewhere(c, result, list))
             continue;
-        if (result->has_list_history || result->is_delivery ||
-            (failure && failure->address != result->address))
+        if (result != failure || (member && member != result->address))
             return false;
-        failure = result;
+        member = result->address;
     }
     return failure && (went_by_1984(c, failure) || sim_went_by_1984(c->world, c->id, true));
 }
