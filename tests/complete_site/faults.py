@@ -253,6 +253,21 @@ def act_on_cases(site, kind, action):
             host.shell(f'x400ctl aftn act {case["case"]} {action} --gateway G1')
 
 
+def end_silence_cases(site):
+    """The ledger checks that the listed messages have arrived. A command may fail, because the gateway
+    closes a case with an empty list by itself."""
+    host = site.service_host()
+
+    def are_closed():
+        found = host.get('/v1/aftn/cases', gateway='G1')
+        silences = [case for case in found['items'] if case['kind'] == 'silence'] if found else []
+        for case in silences:
+            action = 'give-up' if 'listed' in case else 'confirm'
+            host.run(f'x400ctl aftn act {case["case"]} {action} --gateway G1')
+        return found and not silences
+    wait_for(are_closed, 'no silence case is open', every=0.5)
+
+
 @row('gateway-blocked', 'G1', beside='x400aftn_has_a_case')
 def x400aftn_circuit_is_down(site):
     with site.without('G1'):
@@ -262,7 +277,7 @@ def x400aftn_circuit_is_down(site):
         yield
         site.traffic['aftn'].centre.open()
         site.traffic['aftn'].send_check()
-    act_on_cases(site, 'silence', 'confirm')
+    end_silence_cases(site)
 
 
 @row('gateway-stopped', 'G1', beside='x400aftn_has_a_case')
