@@ -281,6 +281,9 @@ static void finish(struct mta_work *w, const struct expansion *x)
     MTA_WORK_EVENT(w, x->next ? EVENT_LIST_EXPANDED : EVENT_LIST_EMPTY, EV_STR("mts-id", w->mts_id),
                    EV_STR("originator", mta_work_originator(w)), EV_STR("list", x->list->dn),
                    EV_INT("recipients", x->served), EV_INT("members", x->next));
+    /* The members that were left out may be the very ones whose copies have come back. */
+    if (x->next && !x->served && mta_list_end_fruitless_revisit(w, x->recipient, x->list))
+        return;
     succeed(w, x->recipient, mta_list_policy(x->list).own_delivery || !x->served);
 }
 

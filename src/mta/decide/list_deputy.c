@@ -191,8 +191,9 @@ static enum taker judge_member(struct search *s, const struct conf_object *list,
 
 /* Reads at most MTA_MEMBERS_AT_ONCE members. After the first taker it reads as many more members as
  * have come back so far. What the store knows of these is then fetched together, so that the
- * decision need not be repeated for each of them. */
-static enum taker find_taker(struct mta_work *w, const struct conf_object *deputy_list)
+ * decision need not be repeated for each of them. A taker below `least` is ignored. */
+static enum taker find_taker(struct mta_work *w, const struct conf_object *deputy_list,
+                             enum taker least)
 {
     struct search s = {.w = w, .lists = {deputy_list}, .count = 1};
     enum taker taker = NOBODY;
@@ -209,7 +210,7 @@ static enum taker find_taker(struct mta_work *w, const struct conf_object *deput
             member = judge_member(&s, s.lists[i], n, &arena);
             arena_free(&arena);
             read++;
-            if (taker != NOBODY || member == NOBODY)
+            if (taker != NOBODY || member < least)
                 continue;
             taker = member;
             if (read + s.returned < most)
@@ -235,7 +236,7 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
         return false;
     note_exempted(w);
     note_return(w, recipient, list);
-    taker = find_taker(w, list);
+    taker = find_taker(w, list, ELSEWHERE);
     if (taker == ELSEWHERE && mta_claim_exists(w, unnamed))
         taker = NOBODY;
     if (taker == ELSEWHERE)
@@ -246,6 +247,24 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
 }
 
 /* ---- copies that come back without their histories ------------------------------------------- */
+
+bool mta_list_has_local_taker(struct mta_work *w, const struct conf_object *list)
+{
+    return find_taker(w, list, HERE) == HERE;
+}
+
+/* The first claim holds whatever redirections led to the list. The others hold for any recipient
+ * number. */
+bool mta_list_was_expanded(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+{
+    return mta_claim_is_stored(w,
+                               of_list(list, EXPANDED, mta_work_recipient_number(w, recipient))) ||
+           mta_claim_is_stored(w,
+                               (struct mta_claim){.fact = MTA_FACT_BY_LIST, .party = list->dn}) ||
+           mta_claim_is_stored(
+               w,
+               (struct mta_claim){.fact = MTA_FACT_BY_LIST, .party = list->dn, .converted = true});
+}
 
 void mta_list_deputy_note_expansion(struct mta_work *w, uint32_t recipient,
                                     const struct conf_object *list)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects lists whose members all forward back to the list. The returning copies would be dropped
  * as duplicates, so the message would reach nobody and its originator would get no report. There
- * are two cases: the message returns from the connector that serves all members, or the list is the
- * forwarding recipient of its own members. The recipient fails if no member accepts the message. */
+ * are two cases: the message returns without its histories, or the list is the forwarding recipient
+ * of its own members. The recipient fails if no member accepts the message. */
 #pragma once
 
 #include "mta/work/work.h"
@@ -16,10 +16,14 @@
  * sent the message to that connector. */
 void mta_list_claim_route(struct mta_work *work, uint32_t recipient,
                           const struct conf_object *list);
-/* If the message has returned from the members' connector without its history, fails the recipient
- * as a loop and returns true. */
+/* If the message has returned to the list without its history, and may have reached no member,
+ * fails the recipient as a loop and returns true. */
 bool mta_list_end_hidden_loop(struct mta_work *work, uint32_t recipient,
                               const struct conf_object *list);
+/* The same for a recipient for which the list makes no new copy. This applies only to a message
+ * that was admitted under R2.6j. */
+bool mta_list_end_fruitless_revisit(struct mta_work *work, uint32_t recipient,
+                                    const struct conf_object *list);
 
 /* ---- list_deputy.c --------------------------------------------------------------------------- */
 
@@ -28,6 +32,11 @@ bool mta_list_end_hidden_loop(struct mta_work *work, uint32_t recipient,
  * back to the list. */
 bool mta_list_deputy_has_taker(struct mta_work *work, uint32_t recipient,
                                const struct conf_object *list);
+/* Returns true if the mail of at least one member ends at this MTA. */
+bool mta_list_has_local_taker(struct mta_work *work, const struct conf_object *list);
+/* Returns true if an earlier transaction has expanded the list for this message. */
+bool mta_list_was_expanded(struct mta_work *work, uint32_t recipient,
+                           const struct conf_object *list);
 /* Records that the list is being expanded for this recipient. */
 void mta_list_deputy_note_expansion(struct mta_work *work, uint32_t recipient,
                                     const struct conf_object *list);

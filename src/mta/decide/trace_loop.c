@@ -32,11 +32,16 @@ static struct mts_loop_limits loop_limits(const struct mta_work *w, const struct
     return limits;
 }
 
-static bool is_from_1984_partner(const struct mta_work *w, const struct mts_loop_query *query)
+static bool is_from_1984_partner(const struct mta_work *w)
 {
     struct mta_next_hop from;
 
-    return query->from_other_md && mta_describe_next_hop(w->mta, w->source, &from) && from.to_1984;
+    return mta_describe_next_hop(w->mta, w->source, &from) && from.to_1984;
+}
+
+bool mta_revisit_is_assumed(const struct mta_work *w)
+{
+    return w->decide.excused && is_from_1984_partner(w);
 }
 
 /* 1984 P1 cannot record that a partner has redirected the message or expanded a list, so we assume
@@ -62,7 +67,7 @@ static bool mark_explained_revisits(struct mta_work *w, const struct mts_loop_qu
 {
     const struct mts_revisit revisit = mts_revisit_of(query, w->arrival_ms);
     const struct ber_list expansions = mta_work_expansions(w);
-    const bool lacks_histories = is_from_1984_partner(w, query);
+    const bool lacks_histories = query->from_other_md && is_from_1984_partner(w);
     bool *excused = mta_work_array(w, mta_work_envelope(w)->recipients.count, sizeof(*excused));
     bool any = false;
     bool all = true;

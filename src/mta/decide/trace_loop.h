@@ -9,3 +9,6 @@
  * second visit, w->decide.excused says which. The extensions are those of the envelope. */
 enum mts_loop mta_check_trace(struct mta_work *w, const struct ber_list *trace,
                               const struct ber_list *extensions);
+/* Returns true if the object has passed here before, and was admitted only because a 1984 partner
+ * may have forwarded it (R2.6j). */
+bool mta_revisit_is_assumed(const struct mta_work *work);

@@ -28,7 +28,7 @@ enum mta_fact {
     MTA_FACT_BY_LIST,       /* received through a list; also matches a converted content */
     MTA_FACT_LED_HERE,      /* the redirections that began with this name have ended at this MTA */
     MTA_FACT_DEPUTY_SERVED, /* delivered after a redirection, whatever its history */
-    /* Facts about a list whose members forward to it; see list_deputy.c and list_loop.c. */
+    /* Facts about a list whose members forward to it; see list_deputy.c. */
     MTA_FACT_LED_BACK, /* the member's copy has returned to the list, converted or not */
     MTA_FACT_EXEMPTED, /* the originator has exempted the party from the list */
     MTA_FACT_TAKEN,    /* a member's copy has ended at this MTA */

@@ -59,6 +59,9 @@ HEALTHY = {
                     ['bob@london', 'bob@paris', 'eva@london']),
     'back twice': ('ann@london', 'bob@paris', {'bob@paris': 'all@london', 'eva@paris': 'eva@london'},
                    {'all@london': ['bob@london', 'eva@paris']}, ['bob@london', 'eva@london']),
+    'back to a list with a local member': ('ann@london', 'all@london', {'bob@paris': 'all@london'},
+                                           {'all@london': ['bob@rome', 'bob@paris', 'eva@london']},
+                                           ['bob@rome', 'eva@london']),
 }
 
 
@@ -76,15 +79,26 @@ LOOPS = {
     'forwarding addresses': (RING, {}, ['bob@london', 'bob@paris']),
     'a list and its only member': ({'bob@paris': 'all@london'}, {'all@london': ['bob@paris']},
                                    ['all@london', 'bob@paris']),
+    'a forwarding address before the list': ({'bob@paris': 'bob@london', 'bob@london': 'all@london'},
+                                             {'all@london': ['bob@paris']}, ['all@london']),
+    'a forwarding address after the list': ({'bob@london': 'bob@paris', 'bob@paris': 'all@london'},
+                                            {'all@london': ['bob@london']}, ['all@london']),
+    'a nested list': ({'bob@paris': 'all@london'},
+                      {'all@london': ['in@london'], 'in@london': ['bob@paris']}, ['all@london']),
+    'an enclosing list': ({'bob@paris': 'out@london'},
+                          {'all@london': ['bob@paris'], 'out@london': ['all@london']}, ['all@london']),
+    'two lists with one member': ({'bob@paris': 'too@london'},
+                                  {'all@london': ['bob@paris'], 'too@london': ['bob@paris']}, ['all@london']),
 }
 
 
+@pytest.mark.parametrize('text', ['Hello\r\n', 'Grüße\r\n'], ids=['unchanged', 'converted'])
 @pytest.mark.parametrize('deputies, lists, starts', LOOPS.values(), ids=LOOPS)
-def test_a_real_loop_is_reported(world, deputies, lists, starts):
+def test_a_real_loop_is_reported(world, deputies, lists, starts, text):
     sites = Sites(world, deputies, lists)
     for place, mta in sites.mtas.items():
         for count, to in enumerate(starts, 1):
-            mta.send(sites.address(f'ann@{place}'), [sites.address(to)], 'Hello', 'Grüße\r\n')
+            mta.send(sites.address(f'ann@{place}'), [sites.address(to)], 'Hello', text)
             mta.wait_reports('ann', count)
         for report in mta.reports('ann'):
             assert 'loop' in mta.run('mailbox', 'read', mta.place.mailbox('ann'), report['entry'])[1]
