@@ -30,7 +30,8 @@ struct index {
 struct indirect_evidence {
     const struct mts_reported_result *report; /* NULL if there is none */
     bool is_list, has_failure, has_success;
-    bool was_forwarded; /* A delivery report names it as the intended recipient. */
+    bool has_second_copy; /* A list or a redirection has also led to its address. */
+    bool was_forwarded;   /* A delivery report names it as the intended recipient. */
 };
 
 struct solver {
@@ -244,6 +245,16 @@ static size_t find_by_elimination(const struct solver *s, size_t numbered)
     return may_have_left(s->message->recipients[successor].result) ? numbered : MTS_NO_RECIPIENT;
 }
 
+/* A recipient that the originator has specified has a copy of its own, which may still arrive when
+ * the copy from a list or a redirection has failed. */
+static void note_second_copy(struct solver *s, size_t recipient)
+{
+    if (recipient == MTS_NO_RECIPIENT || !s->message->has_all_recipients)
+        return;
+    if (s->message->recipients[recipient].role == MTS_ROLE_SPECIFIED)
+        s->indirect[recipient].has_second_copy = true;
+}
+
 static void assign_report(struct solver *s, struct mts_reported_result *report)
 {
     const struct mts_recipient_outcome *recipients = s->message->recipients;
@@ -254,6 +265,7 @@ static void assign_report(struct solver *s, struct mts_reported_result *report)
     /* After a redirection, the address is somebody else's even if it resembles the intended one. */
     const size_t named =
         find_named(s, report->address, successor == intended ? MTS_NO_RECIPIENT : successor);
+    const size_t list = successor_of(s, find_named(s, report->list, MTS_NO_RECIPIENT));
     bool shows_list = report->is_about_member;
     size_t on_behalf = intended;
 
@@ -262,7 +274,7 @@ static void assign_report(struct solver *s, struct mts_reported_result *report)
         shows_list &=
             s->message->has_all_recipients && recipients[intended].role == MTS_ROLE_SPECIFIED;
     else
-        on_behalf = find_named(s, report->list, MTS_NO_RECIPIENT);
+        on_behalf = list;
     if (on_behalf == MTS_NO_RECIPIENT &&
         (named == MTS_NO_RECIPIENT || recipients[named].role == MTS_ROLE_FOREIGN))
         on_behalf = find_by_elimination(s, numbered);
@@ -271,6 +283,10 @@ static void assign_report(struct solver *s, struct mts_reported_result *report)
     report->on_behalf = successor_of(s, on_behalf);
     if (report->on_behalf == report->named)
         report->on_behalf = MTS_NO_RECIPIENT;
+    if (list != MTS_NO_RECIPIENT)
+        s->indirect[list].is_list = true;
+    if (report->is_about_member || report->on_behalf != MTS_NO_RECIPIENT)
+        note_second_copy(s, report->named);
     if (report->on_behalf == MTS_NO_RECIPIENT)
         return;
     if (shows_list)
@@ -356,7 +372,7 @@ static void conclude(struct mts_recipient_outcome *r, const struct indirect_evid
     }
     r->has_failed_member = evidence->has_failure && !mts_result_is_failure(r->result);
     r->is_resend_safe = r->result == MTS_RESULT_FAILED && !r->is_indirect && !evidence->is_list &&
-                        !evidence->has_success;
+                        !evidence->has_success && !evidence->has_second_copy;
 }
 
 int mts_compute_outcomes(struct mts_message_evidence *message, struct arena *arena)
@@ -369,6 +385,8 @@ int mts_compute_outcomes(struct mts_message_evidence *message, struct arena *are
         return X4_ENOMEM;
     arena_init(&s.scratch, LIMIT_ENVELOPE_ARENA);
     index_numbers(&s);
+    for (size_t i = 0; i < message->recipient_count; i++)
+        note_second_copy(&s, message->recipients[i].redirected_to);
     for (size_t i = 0; !s.error && i < message->report_count; i++)
         assign_report(&s, &message->reports[i]);
     add_foreign_recipients(&s);
