@@ -111,7 +111,7 @@ static const struct {
                                  "transfer was confirmed, for a letter with several recipients"},
     [SIM_X_RENUMBERED] = {"renumbered",
                           "a report had neither the address nor the number of its recipient, and "
-                          "no report had the address of the recipient that is shown"},
+                          "no final report had the address of the recipient that is shown"},
     [SIM_X_TERMS_CHANGED] =
         {"terms-changed",
          "the body parts that the connector allows were changed while the text waited"},

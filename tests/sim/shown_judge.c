@@ -246,6 +246,9 @@ static bool has_had_two_copies(const struct case_ *c)
         if (n->seen == SIM_TAKEN_UP && n->id == c->id)
             return true;
     }
+    /* Without its history, the failure of a list's copy looks like that of the recipient's own. */
+    if (c->has_lists && sim_went_by_1984(c->world, c->id, true))
+        return true;
     return sim_has_second_copy(c->world, c->id);
 }
 
@@ -291,6 +294,9 @@ static bool points_elsewhere(const struct case_ *c, const struct result *result,
 {
     if (result->first_list)
         return result->first_list != list->address;
+    /* The intended recipient may be one that the MTA has relayed when the letter came back. */
+    if (result->intended && sim_arrivals(c->world, c->id, c->node->number) > 1)
+        return true;
     return result->number != list->number || is_named(c, result->address) ||
            was_addressed_here(c, result->address);
 }
@@ -320,7 +326,8 @@ static bool is_list_like_an_alias(const struct case_ *c, const struct recipient 
 }
 
 /* A report has neither the address nor the number of the recipient that it is about. That misleads
- * an MTA about this recipient, and about the owner of the number, until a report has their address.
+ * an MTA about this recipient, and about the owner of the number, until a final report has their
+ * address.
  */
 static bool is_misnumbered(const struct case_ *c, const struct recipient *r)
 {
@@ -328,7 +335,7 @@ static bool is_misnumbered(const struct case_ *c, const struct recipient *r)
 
     ARRIVED_RESULTS(result, c)
     {
-        if (result->address == r->address)
+        if (result->address == r->address && !result->is_handover)
             return false;
         if (result->number == result->true_number || is_named(c, result->address) ||
             is_named(c, result->intended))
