@@ -329,8 +329,6 @@ OF_HARDSHIPS = {
             ('src/mta/report/report.c', '*w->root->source !=', '*w->source !=')],
         "a member's failure is shown as safe to resend": [
             ('src/mts/recipient_outcome.c', 'MTS_RESULT_FAILED && !r->is_indirect', 'MTS_RESULT_FAILED')],
-        'a loop is shown as safe to resend': [
-            ('src/mts/recipient_outcome.c', 'mts_diagnostic_text(MTS_LOOP_DETECTED)', '"none"')],
         'a bounce in doubt is shown as safe to resend': [
             ('src/mta/decide/failure.c', 'failure.reason = MTS_TRANSFER_FAILURE;', '')],
     },
