@@ -4,7 +4,8 @@ api_types = files(
   'types/gateways.d.ts', 'types/headers.d.ts', 'types/impact.d.ts', 'types/mail.d.ts', 'types/people.d.ts',
   'types/position.d.ts', 'types/queue.d.ts', 'types/routing.d.ts', 'types/statistics.d.ts',
   'types/restore.d.ts',
-  'types/status.d.ts', 'types/traces.d.ts', 'types/applications.d.ts', 'types/tokens.d.ts')
+  'types/status.d.ts', 'types/traces.d.ts', 'types/applications.d.ts', 'types/tokens.d.ts',
+  'types/delivery_status.d.ts')
 api_schemas = custom_target('api_schemas', input: api_types, output: 'schemas.c', capture: true,
   command: [find_program(meson.project_source_root() / 'tools/api-schemas'), '@INPUT@'])
 

@@ -88,4 +88,7 @@ class Crossing:
 @pytest.fixture
 def crossing(world):
     with contextlib.ExitStack() as stack:
-        yield lambda node=None, tapped=False, partners=(): Crossing(world, stack, node or {}, tapped, partners)
+        def start(node=None, tapped=False, partners=()):
+            return Crossing(world, stack, node or {}, tapped, partners)
+
+        yield start

@@ -386,7 +386,8 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
     notice_trace(&d.w, &e->trace, &e->extensions);
     compose(&d, m->is_export);
     if (!d.w.error && d.delivered + d.failed == 0)
-        return notice_drop(&d.w, "the sender did not request this report, or it is outdated", outcome);
+        return notice_drop(&d.w, "the sender did not request this report, or it is outdated",
+                           outcome);
     d.w.returned_header = d.sent.header;
     if (d.failed > 0)
         notice_return_content(&d.w, object->content);
