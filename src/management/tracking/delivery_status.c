@@ -89,13 +89,16 @@ static json_t *recipient_status(const struct status_request *r, const json_t *sp
     const char *status = status_of(x4_json_text_or(actual, "outcome", ""));
     const char *reason = strcmp(status, "failed") == 0 ? x4_json_text(actual, "reason") : NULL;
     const char *diagnostic = reason ? x4_json_text(actual, "diagnostic") : NULL;
+    json_t *cause =
+        reason ? ua_failure_cause(reason, diagnostic, x4_json_text(actual, "why")) : NULL;
 
-    return json_pack(
-        "{s:s*, s:s, s:O*, s:O*, s:O*, s:s*, s:s*, s:o*}", "address", address, "status", status,
-        "time-ms", json_object_get(actual, "time-ms"), "handover",
-        json_object_get(actual, "handover"), "resend-safe",
-        json_object_get(specified, "resend-safe"), "reason", reason, "diagnostic", diagnostic,
-        "cause", reason ? ua_failure_cause(reason, diagnostic, x4_json_text(actual, "why")) : NULL);
+    if (cause && json_object_get(actual, "reported-for"))
+        json_object_set_new(cause, "advice", json_string(TRACK_INDIRECT_ADVICE));
+    return json_pack("{s:s*, s:s, s:O*, s:O*, s:O*, s:s*, s:s*, s:o*}", "address", address,
+                     "status", status, "time-ms", json_object_get(actual, "time-ms"), "handover",
+                     json_object_get(actual, "handover"), "resend-safe",
+                     json_object_get(specified, "resend-safe"), "reason", reason, "diagnostic",
+                     diagnostic, "cause", cause);
 }
 
 /* The store is searched with the printed form of an MTS identifier, but ignores its domain. */

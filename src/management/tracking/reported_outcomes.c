@@ -69,8 +69,7 @@ static json_t *indirect_cause(const json_t *detail)
     buf_u8(&text, ')');
     json_decref(usual);
     return json_pack("{s:o, s:s}", "text", x4_json_take_text(&text), "advice",
-                     "The recipient is an alias or a list. Other members of a list may have the "
-                     "message, so ask the recipient before you resend it.");
+                     TRACK_INDIRECT_ADVICE);
 }
 
 static bool reports_redirection(const struct mts_reported_result *report)
@@ -142,6 +141,8 @@ static int show_outcomes(struct tracked_message *m, const struct mts_message_evi
                         json_array_get(m->reports, (size_t)(r->report - e->reports)));
         if (is_shown_as_alias(r))
             is_alias_target[r->report->named] = true;
+        if (r->has_failed_member)
+            json_object_set_new(state->json, "member-failed", json_true());
         if (r->is_resend_safe)
             json_object_set_new(state->json, "resend-safe", json_true());
     }

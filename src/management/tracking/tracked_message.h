@@ -7,6 +7,11 @@
 #include "management/common/common.h"
 #include "mts/report_match.h"
 
+/* The advice for a failure that was reported for another address than the recipient's. */
+#define TRACK_INDIRECT_ADVICE                                                                      \
+    "The recipient is an alias or a list. Other members of a list may have the message, so ask "   \
+    "the recipient before you resend it."
+
 struct tracked_message {
     json_t *json;       /* NULL before tracked_message_begin() */
     json_t *recipients; /* the "recipients" member of json */

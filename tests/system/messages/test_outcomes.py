@@ -140,6 +140,9 @@ def check_order(site, reference, reports, expected):
     assert (tracked['outcome'], status['status'], state['state']) == expected[:3]
     assert flags(tracked) == flags(status) == flags(state) == ([expected.flag] if expected.flag else [])
     assert site.tracked(state['mts-id'])['outcome'] == expected.tracking
+    is_partial = expected.state == 'member-failed'
+    assert tracked.get('member-failed', False) == is_partial
+    assert not is_partial or list(drop.folders.glob(f'p/warnings/{reference}.*'))
     assert ('failed-file' in state) == (expected.folder == 'failed')
     copies = [path for folder in ('p/sent', 'p/failed', '.work/taken')
               for path in drop.folders.glob(f'{folder}/*') if path.read_bytes() == edifact(reference)]
@@ -217,6 +220,7 @@ def test_receipts_show_that_a_failure_was_a_members(site):
     for member in 'dino', 'tina':
         site.partner.send([site.mta.place.user('bob')], content=receipt, sender=member)
         assert drop.once().states('p') == ['member-failed'] and not drop.names('p/failed')
+    assert drop.names('p/warnings')
 
 
 def alerts(mta):

@@ -196,6 +196,8 @@ declare namespace Api {
     'report-requested'?: true;
     /** The report that decided the outcome names this other address, such as an alias's target. */
     'reported-for'?: string;
+    /** The recipient is a list, and another MTA has reported the failure of a member. */
+    'member-failed'?: true;
     /** As in RecipientStatus. */
     handover?: true;
     'resend-safe'?: true;

@@ -169,7 +169,8 @@ const json_t *listed_recipient(const json_t *message)
     JSON_FOR(r, json_object_get(message, "recipients")) {
         if (!x4_json_flag(r, "matches"))
             continue;
-        if (!outcome_of(r)->tone) /* The mail went on to list members or to a deputy. */
+        /* The mail went on to list members or to a deputy. */
+        if (!outcome_of(r)->tone || x4_json_flag(r, "member-failed"))
             return worst_recipient(message);
         if (!worst || outcome_index(r) < outcome_index(worst))
             worst = r;

@@ -23,11 +23,15 @@ struct partner *bounce_report_partner(struct drop *d, const struct arrival *arri
 
 struct slice bounce_report_text(struct drop *d, const struct arrival *arrival)
 {
+    const char *id = x4_json_text_or(arrival->entry, "content-identifier", "");
     struct buf text;
 
     buf_init(&text, TEXT_MAX);
-    buf_printf(&text, "The message %s has bounced.\n\n",
+    buf_printf(&text, "The message %s has bounced.\n",
                x4_json_text_or(arrival->entry, "subject-mts-id", ""));
+    if (is_id(id))
+        buf_printf(&text, "Its file had the ID %s.\n", id);
+    buf_u8(&text, '\n');
     JSON_FOR(result, json_object_get(arrival->entry, "results")) {
         if (!x4_json_flag(result, "delivered"))
             buf_printf(&text, "Not delivered to %s: %s.\n", addressee_of(result),
@@ -35,9 +39,9 @@ struct slice bounce_report_text(struct drop *d, const struct arrival *arrival)
     }
     buf_text(&text,
              "\nx400drop has no record of this message. Its record may have expired, or the\n"
-             "folders may have been restored from an older backup. Look for the identifier\n"
-             "above in the log of x400drop or in message tracking, and send the file again\n"
-             "if the partner does not have it. Then delete the files of this bounce.\n");
+             "folders may have been restored from an older backup. Look for the message\n"
+             "in the status files, the log of x400drop or message tracking, and send the file\n"
+             "again if the partner lacks it. Then delete the files of this bounce.\n");
     return arena_keep(&d->context->scratch, &text);
 }
 

@@ -105,6 +105,8 @@ int submission_apply_report(struct drop *d, const json_t *entry, bool *is_ours)
     error = submission_weigh_report(d, submission, entry);
     if (!error)
         error = submission_settle(d, submission);
+    /* A delivery to another member takes the file out of "failed", which ends that alert. */
+    has_failure |= submission_state(submission) == SUBMISSION_MEMBER_FAILED;
     if (!error && has_failure && !*member(submission, "failed-file"))
         error = submission_write_warning(d, submission);
     json_decref(submission);
@@ -127,6 +129,7 @@ int submission_apply_notification(struct drop *d, const json_t *entry,
     const struct ipm_ipn *ipn = content->ipn;
     json_t *submission = NULL;
     json_t *addressee;
+    bool needs_warning;
     int error = X4_OK;
 
     if (ipn->choice.which != IPM_NOTIFY_OTHER)
@@ -141,6 +144,9 @@ int submission_apply_notification(struct drop *d, const json_t *entry,
         json_decref(submission); /* The final recipient's notification arrived before this one. */
         return X4_OK;
     }
+    /* A notification shows that an earlier failure was that of a list member. */
+    needs_warning = submission_state(submission) == SUBMISSION_NOT_DELIVERED ||
+                    (ipn->choice.which != IPM_NOTIFY_RECEIPT && !ipn->choice.non_receipt.reason);
     json_object_set_new(submission, "edi", ua_edi_json(content->edi));
     addressee = notifying_addressee(submission, member(entry, "originator"));
     if (ipn->choice.which == IPM_NOTIFY_RECEIPT)
@@ -152,7 +158,7 @@ int submission_apply_notification(struct drop *d, const json_t *entry,
     error = submission_weigh_report(d, submission, NULL);
     if (!error)
         error = submission_settle(d, submission);
-    if (!error && ipn->choice.which != IPM_NOTIFY_RECEIPT && !ipn->choice.non_receipt.reason)
+    if (!error && needs_warning)
         error = submission_write_warning(d, submission);
     json_decref(submission);
     return error;
