@@ -396,6 +396,9 @@ EVENT(CIRCLE_ENDED, 20306, WARNING, X400,
 EVENT(REPORT_WITHHELD, 20307, WARNING, X400,
       "{mts-id}: non-delivery report to {originator} about {to} suppressed: the remote list reached via {connector} has already received several today, and may be distributing them to its members",
       "Ask the owner of that list to remove or correct the member.")
+EVENT(CIRCLE_SUSPECTED, 20308, WARNING, X400,
+      "{mts-id}: possible mail loop: the same content from {originator} keeps arriving from {connector} as a new message, and {to} continues to forward it",
+      "If the sender repeats this message on purpose, no action is needed. Otherwise a list or forwarding rule at a remote MTA leads back to this list or mailbox; remove one of the references.")
 EVENT(REDIRECTED, 20320, INFO, X400,
       "{mts-id}: redirected from {intended} to {to}: {detail}", "")
 EVENT(REDIRECTION_LOOP, 20321, WARNING, X400,

@@ -14,7 +14,7 @@ from harness.tester import WANTS_FAILURE, ipm
 
 from conformance.test_lists import dl, passed
 
-CIRCLE_ENDED, REPORT_WITHHELD = 20306, 20307
+CIRCLE_ENDED, REPORT_WITHHELD, CIRCLE_SUSPECTED = 20306, 20307, 20308
 LOOP, REDIRECTION_LOOP = (1, 3), (1, 27)
 MANY = 12  # rounds, after which a circle counts as endless
 
@@ -66,7 +66,7 @@ def encodings(author, text):
         yield b'\xa0\x80' + tlv(0x31, *members) + b'\x30\x80' + part + bytes(4)
 
 
-@pytest.mark.parametrize('size', [100, 200_000])
+@pytest.mark.parametrize('size', [100, 8000])
 @pytest.mark.parametrize('first_from, first_sender', [(0, 'tess'), (1, 'tess'), (1, 'theirs-request')],
                          ids=['a-third-party', 'the-neighbours-user', 'the-neighbours-list'])
 def test_a_neighbour_that_reencodes_the_content(bed, first_from, first_sender, size):
@@ -81,6 +81,40 @@ def test_a_neighbour_that_reencodes_the_content(bed, first_from, first_sender, s
     for _ in range(MANY):  # the author may repeat the message
         testers[first_from].send([ours], content=next(contents))
     assert [got.kind for got in sum(bed.outcome(), [])] == [apdu.MESSAGE] * MANY
+
+
+def test_a_long_content_that_the_neighbour_reencodes_once(bed):
+    ours = bed.user('ours')
+    one, two, _ = bed.start(dl(bed, 'ours', 'bob', bed.lands[1].user('theirs')), debug=False)
+    original, reencoded = itertools.islice(encodings(one.user('tess'), b'text\r\n' * 30_000), 2)
+    one.send([ours], content=original)
+    assert go_round(bed, lambda _: two.send([ours], content=reencoded, sender='theirs-request')) \
+        == (6, [LOOP])
+
+
+def test_a_neighbour_that_keeps_the_address_of_an_author_behind_it(bed):
+    ours, author = bed.user('ours'), bed.lands[2].user('tess')
+    _, two, _ = bed.start(dl(bed, 'ours', 'bob', bed.lands[1].user('theirs')), debug=False)
+    content, numbers = next(encodings(author, b'text')), itertools.count()
+
+    def submit(domain_of):
+        envelope = tlv(0x31, apdu.mts_id(domain_of, f'm{next(numbers)}'), apdu.orname(author),
+                       integer(apdu.P22, 0x46), apdu.trace(domain_of),
+                       apdu.recipients([To(ours, indicators=WANTS_FAILURE)], False))
+        two.transfer(tlv(apdu.MESSAGE, envelope, tlv(0x04, content)))
+
+    submit(author)
+    assert go_round(bed, lambda _: submit(two.user('theirs'))) == (5, [LOOP])
+
+
+def test_a_possible_loop_through_a_third_site_raises_the_alert(bed):
+    one, _, three = bed.start(dl(bed, 'ours', bed.lands[1].user('theirs')))
+    content = next(encodings(one.user('tess'), b'text'))
+    for _ in range(MANY):
+        three.send([bed.user('ours')], content=content, sender='third-request')
+    assert [got.kind for got in sum(bed.outcome(), [])] == [apdu.MESSAGE] * MANY
+    [alert] = wait_for(lambda: alerts(bed, 'mail-loop'), 'the alert')
+    assert 'possible mail loop' in alert['summary'].lower() and len(bed.iut.events(CIRCLE_SUSPECTED)) == 1
 
 
 def test_deputies_of_each_other(bed):

@@ -283,7 +283,8 @@ OF_HARDSHIPS = {
     },
     'circle': {
         'a circle through a neighbour has no end': [
-            ('src/mta/routing/resubmission_loops.c', 'if (count_round(w, party)) {', 'if (true) {')],
+            ('src/mta/routing/resubmission_loops.c', 'if (count_round(w, recipient, party)) {',
+             'if (true) {')],
     },
     'list-circle': {
         'a re-encoded content counts as a new one': [

@@ -4,6 +4,7 @@
 #include "list_circle.h"
 
 #include "base/limits.h"
+#include "ipm/open/body_sample.h"
 #include "mts/amend.h"
 #include "world.h"
 
@@ -26,6 +27,12 @@ bool sim_is_in_list_circle(const struct sim_letter *l)
            sim_get(l->entry, "size") >= SIM_LIST_CIRCLE_SIZE_MIN;
 }
 
+bool sim_list_circle_is_long(const struct sim_world *w, const struct sim_letter *l)
+{
+    return sim_is_in_list_circle(l) &&
+           sim_get(w->ledger.letter[l->content - 1]->entry, "size") >= IPM_BODY_SAMPLE_MAX;
+}
+
 static void put_author(const struct sim_plan *plan, const struct sim_entry *first, struct buf *out)
 {
     const int64_t from = sim_get(first, "from");
@@ -45,16 +52,17 @@ static void put_author(const struct sim_plan *plan, const struct sim_entry *firs
 }
 
 /* All circles have the same this-IPM, as some programs' messages do, and differ in their text. Each
- * round adds an empty segment to the text. */
+ * re-encoding adds an empty segment to the text. */
 static void put_ipm(const struct sim_world *w, const struct sim_letter *l, struct buf *out)
 {
     const struct slice segment = SLICE_LIT("\x04\x84"), ends = SLICE_LIT("\0\0\0\0\0\0\0\0");
     const size_t size = (size_t)sim_get(l->entry, "size");
+    const unsigned encodings = l->round && sim_list_circle_is_long(w, l) ? 1 : l->round;
 
     buf_slice(out, SLICE_LIT("\xa0\x80\x31\x80\x6b\x05\x13\x03SIM\xa0\x80"));
     put_author(w->plan, w->ledger.letter[l->content - 1]->entry, out);
     buf_slice(out, SLICE_LIT("\0\0\0\0\x30\x80\xa0\x80\x31\x00\x36\x80"));
-    for (unsigned i = 0; i < l->round; i++)
+    for (unsigned i = 0; i < encodings; i++)
         buf_slice(out, SLICE_LIT("\x04\x00"));
     buf_slice(out, segment);
     buf_be32(out, (uint32_t)(size - out->len - sizeof(uint32_t) - ends.len));

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Two lists that contain each other. U55 of a node with the entry "list-circle" is a list whose
  * member is U55 of a robot. The robot submits each copy to the node's list as a new message from
- * U55, and encodes the content differently in every round.
+ * U55, and encodes the content differently in every round. A long content, which the MTA
+ * compares by its checksum, is re-encoded only in the first round.
  *
  *     0 list-circle node=1 robot=1
  *     1000 send node=2 size=500 to=155            a user of an MTA starts the circle
@@ -21,6 +22,7 @@ enum {
 /* Appends the list to the directory of a node. */
 void sim_list_circle_put(const struct sim_plan *plan, int node, int robot, struct buf *out);
 bool sim_is_in_list_circle(const struct sim_letter *letter);
+bool sim_list_circle_is_long(const struct sim_world *world, const struct sim_letter *letter);
 /* Copies a part of the content of such a letter. */
 void sim_list_circle_fill(const struct sim_world *world, const struct sim_letter *letter,
                           uint64_t offset, uint8_t *to, size_t len);

@@ -7,7 +7,7 @@
 #include <string.h>
 
 /* The letter that begins it, four that are let pass, and one more if two members of a cluster count
- * at once. */
+ * at once. The re-encoding of a long content adds one round. */
 enum { ROUNDS = 6 };
 
 static const struct sim_entry *find(const struct sim_plan *plan, const char *kind, int node)
@@ -77,9 +77,11 @@ bool sim_is_round(const struct sim_letter *l)
 
 void sim_circle_turn(struct sim_robot *r, const struct sim_letter *before)
 {
+    const bool is_long = sim_list_circle_is_long(r->world, before);
+    const unsigned rounds = is_long ? ROUNDS + 1 : ROUNDS;
     struct sim_letter *l;
 
-    if (before->round + 1 > ROUNDS) {
+    if (before->round + 1 > rounds) {
         sim_violated(r->world, "circle-ends", before->serial, "%s gets it for the %u. time",
                      r->name, before->round + 1);
         return;
@@ -93,7 +95,7 @@ void sim_circle_turn(struct sim_robot *r, const struct sim_letter *before)
     *sim_arg(&l->unplanned, "node") = SIM_ROBOT_NODE + r->number;
     *sim_arg(&l->unplanned, "from") = before->entry->to[0] % 100;
     *sim_arg(&l->unplanned, "size") = sim_get(before->entry, "size");
-    if (sim_is_in_list_circle(before))
+    if (sim_is_in_list_circle(before) && (!is_long || before->round == 0))
         *sim_arg(&l->unplanned, "size") += SIM_LIST_CIRCLE_GROWTH;
     sim_robot_send(r, l);
 }

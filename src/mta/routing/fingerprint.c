@@ -51,8 +51,13 @@ static void fill_from_heading(struct mta_work *root, const struct ipm_opened *me
     uint8_t sample[IPM_BODY_SAMPLE_MAX], digest[MTA_DIGEST];
     const struct slice identifier = message->heading->this_ipm.user_relative_identifier;
     const char *author = author_of(root, message->heading);
+    const size_t sampled = ipm_body_sample(beginning, sample);
+    /* Two contents may differ only after the sample. A neighbour's encoder normally reproduces its
+     * own output, so the checksum of a looping content changes only in the first round. */
+    const bool is_partial = sampled == sizeof(sample) || beginning.len < root->content_len;
     const struct slice parts[] = {identifier, slice_str(author), slice_str(message->subject),
-                                  slice_make(sample, ipm_body_sample(beginning, sample))};
+                                  is_partial ? root->next_history.checksum
+                                             : slice_make(sample, sampled)};
 
     if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), digest)) {
         root->error = X4_ENOMEM;

@@ -14,8 +14,9 @@ struct mta_fingerprint {
      * chance. */
     bool names_itself;
     struct slice identifier; /* the local part of this-IPM */
-    /* A digest of the identifier, the author, the subject and the start of the body. The identifier
-     * alone is not enough, because some programs use the same one for all messages. */
+    /* A digest of the identifier, the author, the subject and the body; for a long body, the
+     * checksum. The identifier alone is not enough, because some programs use the same one for all
+     * messages. */
     struct slice content;
     enum mta_authorship authorship;
 };

@@ -171,60 +171,106 @@ static bool count_slowly(struct mta_work *w, struct mark counter, unsigned limit
     return count(w, counter, limit);
 }
 
-/* If the heading names no author, the first originator of the content counts as its author. */
-static bool is_in_authors_name(struct mta_work *w)
+static bool has_left(struct mta_work *w)
 {
-    const enum mta_authorship authorship = mta_fingerprint_of(w)->authorship;
+    return is_set(w, content_mark(w, "left", NULL, NULL));
+}
 
-    if (authorship != MTA_AUTHOR_UNKNOWN)
-        return authorship == MTA_AUTHOR_IS_ORIGINATOR;
-    return !is_set(w, content_mark(w, "left", NULL, NULL)) ||
+static bool has_left_by_source(struct mta_work *w)
+{
+    return is_set(w, content_mark(w, "content left by", w->root->source, NULL));
+}
+
+static bool is_from_first_originator(struct mta_work *w)
+{
+    return !has_left(w) ||
            is_set(w, content_mark(w, "first from", mta_work_originator(w->root), NULL));
 }
 
-/* Our users submit their mail here, even if they address a neighbour's list. */
-static bool is_resubmitted_for_our_user(struct mta_work *w)
+/* Returns true if somebody other than the author has submitted the message: a neighbour's list, or
+ * a program that sends on the author's behalf. Our own users submit their mail here, even if they
+ * address a neighbour's list. */
+static bool is_second_hand(struct mta_work *w)
 {
     const struct mts_envelope *env = mta_work_envelope(w->root);
 
-    return !mts_trace_begins_with(&env->trace, &w->mta->settings->identity.gdi) &&
+    if (mta_fingerprint_of(w)->authorship == MTA_AUTHOR_IS_ANOTHER)
+        return true;
+    return names_itself(w) &&
+           !mts_trace_begins_with(&env->trace, &w->mta->settings->identity.gdi) &&
            mta_work_mailbox(w, &env->originator.address);
 }
 
-/* A neighbour may keep the originator when it submits anew. A message in the author's name is
- * therefore a return if it does not arrive by the same connector as the first one. Once the author
- * has repeated the message, it is a bulletin, and may change its route. */
-static bool is_issue(struct mta_work *w)
+/* The mark that an issue was submitted in this message's domain, and arrived by its connector. */
+static struct mark path_mark(struct mta_work *w)
 {
-    /* A queued item without a source may also be a copy that a list has made of a return. */
-    if (!*w->root->source)
-        return !w->root->replaced || !is_set(w, content_mark(w, "left", NULL, NULL));
-    if (!is_in_authors_name(w))
-        return false;
-    if (!names_itself(w))
-        return true;
-    if (is_resubmitted_for_our_user(w))
-        return false;
-    return !is_set(w, origin_mark(w, "sent", NULL)) ||
-           is_set(w, origin_mark(w, "sent by", w->root->source)) ||
-           is_set(w, origin_mark(w, "sent again", NULL));
+    struct mark mark;
+    struct buf path;
+
+    buf_init(&path, LIMIT_ENVELOPE);
+    buf_printf(&path, "%s ", w->root->source);
+    mts_gdi_print(&mta_work_envelope(w->root)->identifier.gdi, &path);
+    mark = origin_mark(w, "sent by", buf_cstr(&path));
+    buf_free(&path);
+    return mark;
 }
 
-static void note_issue(struct mta_work *w)
+/* The second mark is that of releases up to 0.7.0. */
+static bool is_known_bulletin(struct mta_work *w)
+{
+    return is_set(w, content_mark(w, "sent again", mta_work_originator(w->root), NULL)) ||
+           is_set(w, mark_of(w, "repeated", w->next_history.checksum, NULL, NULL));
+}
+
+/* A neighbour may keep the originator when it submits anew. The message then comes from where we
+ * have sent it, or from outside although it was submitted here, and not by the path of an issue.
+ * Once the author has repeated the message, it is a bulletin, and may take any path. */
+static bool is_back_in_same_name(struct mta_work *w)
+{
+    const bool may_be_back = is_set(w, origin_mark(w, "sent to", w->root->source)) ||
+                             is_set(w, origin_mark(w, "submitted here", NULL));
+
+    return may_be_back && !is_set(w, path_mark(w)) && !is_known_bulletin(w);
+}
+
+static bool is_issue(struct mta_work *w)
+{
+    const bool names_author = mta_fingerprint_of(w)->authorship == MTA_AUTHOR_IS_ORIGINATOR;
+
+    /* A queued item without a source may also be a copy that a list has made of a return. */
+    if (!*w->root->source)
+        return !w->root->replaced || !has_left(w);
+    if (!names_author && !is_from_first_originator(w))
+        return false;
+    if (is_second_hand(w) && has_left_by_source(w))
+        return false;
+    return !names_itself(w) || !is_back_in_same_name(w);
+}
+
+/* The copies of one message may arrive separately, and are no repetition. */
+static void note_repetition(struct mta_work *w)
 {
     const int64_t now = mta_wall(w->mta);
+    const struct mark this_message = lasting_mark(w, "issued as", w->root->mts_id, NULL);
 
-    if (mta_fingerprint_of(w)->authorship == MTA_AUTHOR_UNKNOWN)
+    if (has_left(w) && !is_set(w, this_message)) {
+        set(w, in_period(lasting_mark(w, "issued on", NULL, NULL), now / DAY_MS));
+        set(w, in_period(lasting_mark(w, "issued at", NULL, NULL), now / PERIOD_MS));
+        if (*w->root->source)
+            set(w, lasting_mark(w, "sent again", mta_work_originator(w->root), NULL));
+    }
+    set(w, this_message);
+}
+
+static void note_issue(struct mta_work *w, const struct mta_queue *queue)
+{
+    if (mta_fingerprint_of(w)->authorship != MTA_AUTHOR_IS_ORIGINATOR)
         set(w, lasting_mark(w, "first from", mta_work_originator(w->root), NULL));
     if (!names_itself(w))
         return;
-    set(w, origin_mark(w, "sent by", w->root->source));
-    if (*w->root->source && is_set(w, origin_mark(w, "sent", NULL)))
-        set(w, origin_mark(w, "sent again", NULL));
-    if (is_set(w, content_mark(w, "left", NULL, NULL))) {
-        set(w, in_period(lasting_mark(w, "issued on", NULL, NULL), now / DAY_MS));
-        set(w, in_period(lasting_mark(w, "issued at", NULL, NULL), now / PERIOD_MS));
-    }
+    set(w, *w->root->source ? path_mark(w) : origin_mark(w, "submitted here", NULL));
+    set(w, origin_mark(w, "sent to", queue->dn));
+    note_repetition(w);
 }
 
 /* Returns the latest of the `span` periods up to `last` in which the mark was set, or 0. All are
@@ -258,9 +304,11 @@ void mta_resubmission_note_exit(struct mta_work *w, const struct mta_queue *queu
     if (w == w->root || !has_content(w))
         return;
     if (is_issue(w))
-        note_issue(w);
-    if (names_itself(w) && (!*w->root->source || is_in_authors_name(w)))
-        set(w, origin_mark(w, "sent", NULL));
+        note_issue(w, queue);
+    else if (names_itself(w) && *w->root->source && is_back_in_same_name(w))
+        set(w, origin_mark(w, "sent to", w->root->source)); /* renews the mark for the next round */
+    if (names_itself(w))
+        set(w, lasting_mark(w, "content left by", queue->dn, NULL));
     set(w, lasting_mark(w, "left", NULL, NULL));
     set(w, exit_mark(w, queue->dn));
 }
@@ -305,10 +353,39 @@ static bool count_return(struct mta_work *w, const char *party)
     return count_recent(w, content_mark(w, "round", party, originator), RETURNS);
 }
 
-static bool count_round(struct mta_work *w, const char *party)
+/* These issues look exactly like a loop that began at a neighbour's list: one that passes a third
+ * site, or one whose heading names no author. */
+static bool is_doubtful_issue(struct mta_work *w)
 {
-    if (!is_issue(w) && !count_return(w, party))
-        return false;
+    if (is_second_hand(w))
+        return true;
+    return names_itself(w) && mta_fingerprint_of(w)->authorship == MTA_AUTHOR_UNKNOWN &&
+           has_left_by_source(w);
+}
+
+/* A refusal could hit a bulletin, so the operator has to decide. */
+static void warn_of_doubtful_issues(struct mta_work *w, uint32_t recipient, const char *party)
+{
+    const char *originator = mta_work_originator(w);
+    const struct mark warned = lasting_mark(w, "warned", party, originator);
+
+    if (is_set(w, warned) ||
+        count_slowly(w, lasting_mark(w, "doubtful", party, originator), RETURNS))
+        return;
+    set(w, warned);
+    MTA_WORK_EVENT(w, EVENT_CIRCLE_SUSPECTED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source), EV_STR("originator", originator),
+                   EV_STR("to", mta_work_recipient(w, recipient)));
+}
+
+static bool count_round(struct mta_work *w, uint32_t recipient, const char *party)
+{
+    if (!is_issue(w)) {
+        if (!count_return(w, party))
+            return false;
+    } else if (is_doubtful_issue(w)) {
+        warn_of_doubtful_issues(w, recipient, party);
+    }
     return count_recent(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
 }
 
@@ -320,13 +397,13 @@ bool mta_resubmission_ends_loop(struct mta_work *w, uint32_t recipient)
     struct mark counted;
     const char *party;
 
-    if (!*w->source || !has_content(w) || !is_set(w, content_mark(w, "left", NULL, NULL)))
+    if (!*w->source || !has_content(w) || !has_left(w))
         return false;
     party = mta_work_party(w, &r->name).key;
     counted = mark_of(w, "counted", slice_make(mta_claim_identity(w), MTA_DIGEST), party, NULL);
     if (is_set(w, counted))
         return false;
-    if (count_round(w, party)) {
+    if (count_round(w, recipient, party)) {
         set(w, counted);
         return false;
     }

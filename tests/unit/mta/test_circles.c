@@ -16,9 +16,11 @@ enum { HOUR_MS = 3600 * 1000, DAY_MS = 24 * HOUR_MS, MANY = 12 };
 static struct {
     const char *author; /* NULL: the heading names none */
     const char *text;
-    unsigned segments; /* how many empty segments the text has */
-    bool is_reencoded; /* each copy has one segment more than the last */
-    int64_t defer_ms;  /* applies to local submissions */
+    unsigned segments;     /* how many empty segments the text has */
+    unsigned filler_lines; /* these precede the text */
+    const char *local;     /* of a foreign MTS identifier; NULL: a new one each time */
+    bool is_reencoded;     /* each copy has one segment more than the last */
+    int64_t defer_ms;      /* applies to local submissions */
 } content;
 
 static void put_author(struct buf *out)
@@ -39,7 +41,7 @@ static void put_author(struct buf *out)
 /* Valid until the next call. */
 static struct slice next_content(void)
 {
-    static uint8_t octets[1024];
+    static uint8_t octets[16 * 1024];
     struct buf out;
     size_t len;
 
@@ -51,6 +53,8 @@ static struct slice next_content(void)
     for (unsigned i = 0; i < content.segments; i++)
         buf_slice(&out, SLICE_LIT("\x04\x00"));
     content.segments += content.is_reencoded;
+    for (unsigned i = 0; i < content.filler_lines; i++)
+        buf_slice(&out, SLICE_LIT("\x04\x0cprice list\r\n"));
     buf_printf(&out, "\x04%c%s", (int)strlen(content.text), content.text);
     buf_slice(&out, SLICE_LIT("\0\0\0\0\0\0\0\0"));
     len = out.len;
@@ -72,7 +76,7 @@ static int begin(void **state)
 /* from NULL: it is submitted here. False: it is refused. */
 static bool passes(struct bench *b, const char *from, const char *originator, int64_t later_ms)
 {
-    struct letter letter = {.originator = originator, .recipients = {ANN}};
+    struct letter letter = {.originator = originator, .recipients = {ANN}, .local = content.local};
     const uint64_t loops = mta_counters(b->mta)->loops;
 
     bench_skip(b, later_ms);
@@ -128,7 +132,7 @@ static void a_reencoded_circle_ends_wherever_it_starts(void **state)
         {JIM, NULL, JIM, TO_BERLIN, EVA},      {JIM, NULL, JIM, TO_BERLIN, JIM},
         {JIM, TO_BERLIN, EVA, TO_BERLIN, EVA}, {BOB, TO_BERLIN, EVA, TO_BERLIN, EVA},
         {BOB, TO_BERLIN, BOB, TO_BERLIN, EVA}, {BOB, TO_PARIS, BOB, TO_BERLIN, EVA},
-        {BOB, TO_PARIS, BOB, TO_BERLIN, BOB},  {BOB, TO_PARIS, EVA, TO_PARIS, EVA},
+        {BOB, TO_PARIS, BOB, TO_BERLIN, BOB},  {BOB, TO_PARIS, BOB, TO_PARIS, EVA},
         {JIM, TO_BERLIN, JIM, TO_BERLIN, JIM},
     };
 
@@ -205,6 +209,78 @@ static void what_outlives_its_refusal_is_no_circle(void **state)
     assert_int_equal(rounds(*state, TO_BERLIN, EVA, HOUR_MS), MANY);
 }
 
+static void a_bulletin_may_change_its_way_after_the_first_issue(void **state)
+{
+    content.author = BOB;
+    assert_true(passes(*state, TO_BERLIN, BOB, 0));
+    assert_int_equal(rounds(*state, TO_PARIS, BOB, HOUR_MS), MANY);
+    assert_false(bench_has_event(*state, EVENT_CIRCLE_SUSPECTED));
+}
+
+static void an_authors_bulletin_raises_no_alert(void **state)
+{
+    content.author = BOB;
+    assert_int_equal(rounds(*state, TO_BERLIN, BOB, HOUR_MS), MANY);
+    assert_false(bench_has_event(*state, EVENT_CIRCLE_SUSPECTED));
+}
+
+static void what_may_be_a_bulletin_or_a_circle_passes_with_an_alert(void **state)
+{
+    static const struct {
+        const char *author, *from, *originator;
+    } doubtful[] = {{BOB, TO_PARIS, EVA}, {JIM, TO_PARIS, JIM}, {NULL, TO_BERLIN, EVA}};
+
+    for (size_t i = 0; i < sizeof(doubtful) / sizeof(doubtful[0]); i++) {
+        bench_teardown(state);
+        begin(state);
+        content.author = doubtful[i].author;
+        for (int n = 1; n <= MANY; n++) {
+            assert_true(passes(*state, doubtful[i].from, doubtful[i].originator, HOUR_MS));
+            if (n <= 6)
+                assert_int_equal(bench_has_event(*state, EVENT_CIRCLE_SUSPECTED), n == 6);
+        }
+    }
+}
+
+static void long_texts_may_differ_only_at_the_end(void **state)
+{
+    content.filler_lines = 800;
+    different_texts_may_have_one_identifier(state);
+}
+
+static void a_long_text_that_is_reencoded_once_ends(void **state)
+{
+    content.author = BOB;
+    content.filler_lines = 800;
+    assert_true(passes(*state, TO_PARIS, BOB, 0));
+    content.segments = 1;
+    assert_int_equal(rounds(*state, TO_BERLIN, BOB, HOUR_MS), 5);
+}
+
+static void another_text_with_the_identifier_is_no_repetition(void **state)
+{
+    content.author = BOB;
+    assert_true(passes(*state, TO_PARIS, BOB, 0));
+    content.text = "another";
+    a_circle_that_keeps_the_originator_ends(state);
+}
+
+static void a_second_copy_of_one_message_is_no_repetition(void **state)
+{
+    const struct letter to_jim = {.originator = BOB, .recipients = {JIM}, .local = "one"};
+
+    content.author = BOB;
+    content.local = to_jim.local;
+    bench_change(*state, BOX_JIM, "{\"deputy\": \"" EVA "\"}");
+    assert_int_equal(
+        bench_receive(*state, TO_PARIS, bench_foreign(*state, &to_jim, next_content())), X4_OK);
+    bench_settle(*state);
+    assert_true(slice_present(bench_send(*state, TO_BERLIN)));
+    assert_true(passes(*state, TO_PARIS, BOB, 0));
+    content.local = NULL;
+    assert_int_equal(rounds(*state, TO_BERLIN, BOB, HOUR_MS), 4);
+}
+
 #define T(name) cmocka_unit_test_setup_teardown(name, begin, bench_teardown)
 
 int main(void)
@@ -221,6 +297,13 @@ int main(void)
         T(a_bulletin_may_change_its_way),
         T(each_issue_of_our_own_bulletin_may_come_back),
         T(what_outlives_its_refusal_is_no_circle),
+        T(a_bulletin_may_change_its_way_after_the_first_issue),
+        T(an_authors_bulletin_raises_no_alert),
+        T(what_may_be_a_bulletin_or_a_circle_passes_with_an_alert),
+        T(long_texts_may_differ_only_at_the_end),
+        T(a_long_text_that_is_reencoded_once_ends),
+        T(another_text_with_the_identifier_is_no_repetition),
+        T(a_second_copy_of_one_message_is_no_repetition),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -46,7 +46,8 @@ static bool has_own_rule(const struct control_alert *a)
 {
     return a->entry->number == EVENT_DATABASE_FORGETFUL || is_about_restore(a) ||
            a->entry->number == EVENT_DISTRESS_ARRIVED ||
-           a->entry->number == EVENT_IN_DOUBT_OVERTAKEN || a->entry->number == EVENT_CIRCLE_ENDED;
+           a->entry->number == EVENT_IN_DOUBT_OVERTAKEN || a->entry->number == EVENT_CIRCLE_ENDED ||
+           a->entry->number == EVENT_CIRCLE_SUSPECTED;
 }
 
 /* Returns the subject of an AFTN gateway's alarm notice, or NULL for any other message. */
@@ -395,13 +396,16 @@ bool message_overtaken(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* The loop has ended, but its cause remains, and the next message will loop again. */
+/* Even if the loop has ended, its cause remains, and the next message will loop again. */
 bool mail_has_looped(const struct subject *s, struct finding *f)
 {
-    if (s->incident->alerts->entry->number != EVENT_CIRCLE_ENDED)
+    const bool is_certain = s->incident->alerts->entry->number == EVENT_CIRCLE_ENDED;
+
+    if (!is_certain && s->incident->alerts->entry->number != EVENT_CIRCLE_SUSPECTED)
         return false;
     describe_alert(s, f);
-    f->headline = "Lists or forwarding rules form a mail loop";
+    f->headline = is_certain ? "Lists or forwarding rules form a mail loop"
+                             : "Lists or forwarding rules may form a mail loop";
     return true;
 }
 
