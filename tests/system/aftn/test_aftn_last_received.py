@@ -163,6 +163,8 @@ def test_losses_after_a_case_was_closed_get_a_new_case(circuit, kind, action):
     x.calendar.advance(41 * MINUTE)
     say(x, CHECK)
     site.wait_recovery()
+    path = f'/v1/aftn/cases/{cases(x, "in-doubt")[0]["case"]}'
+    wait_for(lambda: x.ask(path, gateway='G1')['actions'][0]['action'] == 'again', 'the gateway offers it')
     assert len(listed(x, 'in-doubt')) == len(later)
     act(x, 'again', 'in-doubt')
     wait_for(lambda: sorted(site.arrived()[1:]) == sorted(later), 'they are repeated')
