@@ -2,6 +2,7 @@
 """A site with a circuit without ACK (G1) whose line can fail, an alternate (G2), and an operator."""
 from aftn.test_aftn_answers import SPARE
 from aftn.test_aftn_last_received import MINUTE, say
+from aftn.test_aftn_looped_line import Loop
 from aftn.test_half_working_circuits import PATIENCE, Site
 from harness.aftn import Message, service
 from harness.amhs import address, outward
@@ -10,7 +11,7 @@ from harness.received import Received
 
 DAY = 86400
 WITH_ALTERNATE, WITHOUT_ALTERNATE = 'BAAAFTAA', 'BCAAFTAA'
-LISTING_KINDS = ('silence', 'not-received', 'in-doubt')
+LISTING_KINDS = ('silence', 'not-received', 'in-doubt', 'looped-line')
 
 
 class OutageSite(Site):
@@ -21,7 +22,7 @@ class OutageSite(Site):
         self.reconfigure({'check-interval': 1200})
         self.centre, self.by_origin = self.x.centre, {}
         self.centre.recovers = True
-        self.fault, self.discarded = None, []
+        self.fault, self.discarded, self.loop = None, [], None
         self.day = self.x.calendar.now() // DAY
         self.wait_arrival(self.send())
         self.check()
@@ -66,9 +67,10 @@ class OutageSite(Site):
         self.pass_ten_minutes()
 
     def break_line(self, fault):
-        """The line is "dead" in both directions, "deaf" only towards the centre, or a "tunnel" that
-        accepts one more connection. Call notice_fault() after sending the messages that it loses."""
+        """The line is "dead" in both directions, "deaf" only towards the centre, a "loop", or a "tunnel"
+        that accepts one more connection. Call notice_fault() after sending the messages that it loses."""
         self.fault = fault
+        self.discarded.clear()
         self.centre.keep = self.discarded.append
         if fault == 'tunnel':
             self.drop_unlogged_connection()
@@ -90,6 +92,12 @@ class OutageSite(Site):
             self.centre.close()
             wait_for(self.is_on_probation, 'the probation begins', every=0.2)
             return
+        if self.fault == 'loop':
+            del self.centre.keep
+            self.loop = Loop(self.x)
+            self.centre.connection.sendall(b''.join(self.discarded))
+            wait_for(lambda: 'looped back' in self.problem(), 'the gateway reports the loop', every=0.1)
+            return
         for _ in range(3):
             self.pass_ten_minutes()
         words = 'no channel checks' if self.fault == 'dead' else 'not arriving'
@@ -97,14 +105,19 @@ class OutageSite(Site):
 
     def repair(self):
         """A test message shows the centre which of today's numbers it has missed."""
-        del self.centre.keep
+        wait = wait_for
+        if self.fault == 'loop':
+            self.loop.end()
+            wait = self.loop.hasten
+        else:
+            del self.centre.keep
         if self.fault == 'tunnel':
             self.centre.open()
             self.x.wait_connected()
         self.fault = None
         text = f'TEST {len(self.names)}'
         self.x.mta.ctl('aftn', 'write', '--text', f'SVC {text}', '--force', '--gateway', 'G1')
-        wait_for(lambda: any(text in got.text for got in self.centre.received), 'the test arrives')
+        wait(lambda: any(text in got.text for got in self.centre.received), 'the test arrives')
         self.check()
         wait_for(lambda: not self.problem(), 'the outage ends', PATIENCE, 0.1)
 

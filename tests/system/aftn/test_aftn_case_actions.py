@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """A message leaves its case only when it has been passed on, or when an operator abandons it."""
+import contextlib
 import re
 import shlex
 import shutil
+import sqlite3
 
 from aftn.outage_site import DAY, WITHOUT_ALTERNATE, OutageSite, offered, unavailable
 from aftn.test_aftn_answers import SPARE
@@ -91,8 +93,52 @@ def test_the_connection_whose_failure_begins_a_probation_is_in_doubt(circuit):
     site.notice_fault()
     case = site.only_case()
     assert site.listed(case) == [plan] and 'again' in unavailable(case)
+    [message] = case['listed']['messages']
+    assert 'nothing was sent' in shell(site.x, 'again', message['entry'], '--gateway', 'G1', status=1)
     assert 'diverted 1 message, and closed' in site.act(case, 'divert')[1]
     site.wait_arrival(plan, site.x.second_centre)
+    assert 'queued until' in shell(site.x, 'again', message['entry'], '--gateway', 'G1')
+
+
+def test_a_kill_at_the_start_of_a_probation_loses_no_case(circuit):
+    """A trigger keeps the gateway from opening the case before it is killed."""
+    def execute(statement):
+        with contextlib.closing(sqlite3.connect(site.x.gateway.state / 'state.db', timeout=60)) as db, db:
+            return db.execute(statement).fetchall()
+
+    site = OutageSite(circuit)
+    site.break_line('tunnel')
+    plan = site.lose()
+    execute("CREATE TRIGGER no_cases BEFORE INSERT ON cases BEGIN SELECT RAISE(ABORT, 'not yet'); END")
+    site.centre.close()
+    wait_for(lambda: execute("SELECT 1 FROM kept WHERE kind = 'probation'"), 'the probation is saved')
+    site.x.gateway.kill()
+    execute('DROP TRIGGER no_cases')
+    site.x.gateway.start()
+    assert site.listed(site.only_case()) == [plan]
+    site.restart()
+    assert site.listed() == [plan]
+
+
+def test_listed_distress_is_not_abandoned_in_bulk(circuit):
+    site = OutageSite(circuit)
+    site.centre.recovers = False
+    for message in ['SS'], ['FF', WITHOUT_ALTERNATE]:
+        site.break_line('dead')
+        site.lose(*message)
+        site.notice_fault()
+        site.repair()
+    with_distress, without = sorted(site.cases(), key=lambda case: int(case['case']))
+    [distress] = site.listed(with_distress)
+    for case in with_distress, without:
+        site.act(case, 'confirm')
+    assert 'give-up-alike' not in offered(site.show(with_distress))
+    assert 'lists a distress message' in site.act(without, 'give-up-alike')[1]
+    assert site.listed() == [distress]
+    bulk = '--filter', 'kind=silence', '--gateway', 'G1'
+    assert 'DISTRESS' in shell(site.x, 'act', 'give-up', *bulk, status=1)
+    shell(site.x, 'act', 'divert', *bulk)
+    site.wait_arrival(distress, site.x.second_centre)
 
 
 def test_a_held_message_stays_in_its_case_until_it_can_be_sent(circuit):

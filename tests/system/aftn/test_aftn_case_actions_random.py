@@ -14,7 +14,8 @@ from harness.form import Form
 from harness.mta import wait_for
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get('X400D_SEEDS', Form.pick('1-1', '1-6')).split('-'))
-FAULTS = ['dead', 'deaf', 'tunnel']
+FAULTS = ['dead', 'deaf', 'tunnel', 'loop']
+FAULTS_PER_SEED = Form.pick(3, len(FAULTS))
 ORIGINATORS = ['AAAAMHAA', 'AAAAMHAB']
 
 
@@ -39,7 +40,7 @@ class Trial:
     def send_without_alternate(self):
         """x400d keeps this message while the circuit is down, and otherwise sends it into the fault."""
         name = self.send(WITHOUT_ALTERNATE)
-        if self.site.fault != 'tunnel':
+        if self.site.fault not in ('tunnel', 'loop'):
             self.site.wait_settled(name)
         if self.site.fault in ('dead', 'deaf'):
             wait_for(lambda: name in self.site.listed(), 'a case lists it')
@@ -49,16 +50,32 @@ class Trial:
         if not cases:
             return
         case = self.site.show(self.random.choice(cases))
-        actions = [action for action in offered(case) if action != 'give-up-alike']
-        weights = [1 if action == 'give-up' else 4 for action in actions]
-        if self.site.fault in ('dead', 'tunnel'):
+        actions = offered(case)
+        weights = [1 if action.startswith('give-up') else 4 for action in actions]
+        if self.site.fault in ('dead', 'tunnel', 'loop'):
             assert 'again' not in actions
         if not self.site.x.second.running:
             assert 'divert' not in actions
         if self.site.fault:  # Otherwise the obstacles may vanish at any moment.
             self.expect_refusals(case)
-        if actions:
-            self.act(case, self.random.choices(actions, weights)[0])
+        if not actions:
+            return
+        [action] = self.random.choices(actions, weights)
+        if action == 'give-up-alike':
+            self.give_up_alike(case)
+        else:
+            self.act(case, action)
+
+    def give_up_alike(self, case):
+        """Only the lists of this kind that have no distress count as abandoned."""
+        alike = [other for other in self.site.cases() if other['kind'] == case['kind']]
+        self.ever_listed.update(self.site.listed())
+        status, said = self.site.act(case, 'give-up-alike')
+        assert status == 0 or not self.site.fault, said
+        self.actions.append('give-up-alike')
+        for other in alike:
+            if not other.get('listed', {}).get('distress') and 'closed' in self.site.show(other):
+                self.abandoned.update(self.site.listed(other))
 
     def expect_refusals(self, case):
         for action, reason in unavailable(case).items():
@@ -138,10 +155,10 @@ def test_no_action_loses_a_message(circuit, seed):
     site = OutageSite(circuit)
     trial = Trial(site, seed)
     site.approach_midnight(minutes=trial.random.choice([15, 25, 35, 55]))
-    for fault in trial.random.sample(FAULTS, len(FAULTS)):
+    for fault in trial.random.sample(FAULTS, FAULTS_PER_SEED):
         trial.live_through(fault)
     trial.work_open_cases()
     wait_for(lambda: set(site.names.values()) <= site.arrived_anywhere() | trial.abandoned,
              'each message has arrived or was abandoned', PATIENCE)
     site.wait_reports()  # A non-delivery report would be among these.
-    assert trial.actions and len(trial.ever_listed) >= 3 * len(FAULTS)
+    assert trial.actions and len(trial.ever_listed) >= 3 * FAULTS_PER_SEED

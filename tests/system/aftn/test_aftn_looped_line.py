@@ -6,7 +6,7 @@ import pytest
 
 from aftn.test_aftn_answers import SPARE
 from aftn.test_aftn_last_received import MINUTE, act, cases, say
-from aftn.test_half_working_circuits import LONGEST, PATIENCE, Site
+from aftn.test_half_working_circuits import LONGEST, PATIENCE, PROBATION, Site
 from harness.aftn import CHECK, GATEWAY, ITA2, Message
 from harness.mta import wait_for
 
@@ -139,6 +139,62 @@ def test_distress_that_a_probation_sent_into_the_loop_is_repeated(circuit):
     loop.end()
     loop.hasten(site.reported, 'the message is reported')
     assert site.arrived() == [distress]
+
+
+def test_a_probation_does_not_end_during_a_loop(circuit):
+    site = Site(x := circuit('plain', second=SPARE))
+    site.begin_probation()
+    loop = Loop(x)
+    x.mta.ctl('aftn', 'write', '--to', 'BAAAFTAA', '--priority', 'SS', '--text', 'PLAN HELP', '--force',
+              '--gateway', 'G1')
+    wait_alarm(site)
+    wait_for(lambda: cases(x, 'in-doubt'), 'the message is listed')
+    loop.hasten(loop.line_tests, 'the line is tested')
+    x.calendar.elapse(PROBATION)
+    loop.hasten(lambda: loop.line_tests() >= 3, 'the connection has outlasted a probation')
+    assert site.is_on_probation()
+    act(x, 'divert', 'in-doubt')
+    site.wait_arrival('PLAN HELP', x.second_centre)
+    loop.end()
+    loop.hasten(lambda: not site.is_on_probation(), 'the probation ends after the loop')
+
+
+@pytest.mark.parametrize('kind', ['looped-line', 'silence'])
+def test_the_message_in_progress_is_listed_after_the_first_case_is_closed(circuit, kind):
+    site = Site(x := circuit('plain', second=SPARE, node={'line-speed': 300}))
+    loop = Loop(x, lambda frame: b'')
+    if kind == 'silence':
+        site.reconfigure({'check-interval': 1200})
+        say(x, CHECK)
+    site.send()
+    site.send(lines=LONGEST)
+    loop.hasten(lambda: b'PLAN 0001' in b''.join(loop.frames), 'the long message is in progress')
+    if kind == 'silence':
+        x.calendar.jump(25 * MINUTE)
+        wait_for(lambda: cases(x, kind), 'the silence')
+    x.centre.connection.sendall(loop.frames[0])
+    loop.garble = bytes
+    wait_alarm(site)
+    act(x, 'divert', kind)
+    loop.hasten(lambda: cases(x, 'in-doubt'), 'a new case lists the long message')
+    act(x, 'divert', 'in-doubt')
+    wait_for(lambda: site.arrived(x.second_centre) == list(site.names.values()), 'both arrive')
+
+
+def test_a_loop_ends_while_the_centre_sends_a_backlog(circuit):
+    site = Site(x := circuit('plain'))
+    loop = Loop(x)
+    site.send()
+    wait_alarm(site)
+    loop.end()
+    distress = site.send('SS')
+    x.centre.send(Message('FIRST'))
+    x.centre.connection.sendall(b'\x01BIA0002\r\nFF IUTAMHAA\r\n181100 BAAAFTAA\r\n\x02')
+
+    def has_arrived_during_long_message():
+        x.centre.connection.sendall(b'WX\r\n')
+        return distress in site.arrived()
+    loop.hasten(has_arrived_during_long_message, 'distress arrives')
 
 
 def test_an_echo_without_a_heading(circuit):

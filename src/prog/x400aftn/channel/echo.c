@@ -161,7 +161,8 @@ static bool has_loop_ended_with_ack(const struct reception *r)
     return !r->head->unconfirmed && !r->head->procedure.agreed.check_interval_ms;
 }
 
-/* Input that is not from the centre may be a garbled echo, or the beginning of a long one. */
+/* Until the centre is heard, input may be a garbled echo, or the beginning of a long one.
+ * Afterwards it is the centre's traffic, which may keep a slow line busy for a long time. */
 static bool has_loop_ended_without_ack(struct channel *c, unsigned connection)
 {
     struct echo *e = &c->echo;
@@ -170,7 +171,6 @@ static bool has_loop_ended_without_ack(struct channel *c, unsigned connection)
     const bool is_quiet = !e->has_heard_echo && !has_other_input;
 
     e->bytes_read = c->bytes_read;
-    e->has_heard_centre = false;
     e->is_test_due = is_quiet && !was_tested;
     return is_quiet && was_tested;
 }

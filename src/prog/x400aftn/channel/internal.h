@@ -89,6 +89,8 @@ struct probation_doubt {
     int64_t after;       /* Entries up to this one are older, or an operator has dealt with them. */
     int64_t last_listed; /* the newest entry that a case has covered, or `after` */
     int64_t case_id;     /* that case, or 0 */
+    /* the entries of the connection whose failure began the probation, until a case lists them */
+    struct journal_span first_losses;
 };
 
 /* The state of probation.c, apart from the count of failures. */
@@ -101,8 +103,6 @@ struct stability {
     /* Only the receiving thread uses the remaining members. */
     bool has_heard_centre, needs_opening_check; /* on this connection */
     struct probation_doubt doubt;
-    /* the entries of the connection whose failure began the probation, until a case lists them */
-    struct journal_span first_losses;
     int64_t next_check_at; /* rate limiter state for the check on a new connection */
     struct keepalive keepalive;
 };
@@ -132,7 +132,7 @@ struct echo {
     int64_t review_at;
     int64_t bytes_read;    /* channel.bytes_read at the last review */
     bool has_heard_echo;   /* since the last review */
-    bool has_heard_centre; /* since the last echo and, without ACK, the last review */
+    bool has_heard_centre; /* since the last echo */
     atomic_bool is_test_due;
     atomic_uint tested_connection; /* the connection of a line test since the last review, or 0 */
 };

@@ -88,10 +88,11 @@ static int open_case(struct reception *r, enum channel_fault fault, struct journ
                                    &r->head->outage.case_id);
 }
 
-/* Messages after the entry `last` are not in doubt. */
+/* Messages after the entry `last` are not in doubt. If the line is still looped, the case is
+ * followed until the loop ends. */
 static int end_outage(struct reception *r, int64_t last)
 {
-    const int error = limit_case(r, last);
+    const int error = r->head->outage.is_looped ? X4_OK : limit_case(r, last);
 
     r->head->outage.is_silent = r->head->outage.is_overdue = false;
     return error ? error : save(r);
@@ -252,7 +253,7 @@ int channel_review_outage(struct reception *r)
     if (has_ended)
         return end_outage(r, r->head->last);
     if (!o->is_silent)
-        return o->is_overdue ? list_later_messages(r) : X4_OK;
+        return o->is_overdue || o->is_looped ? list_later_messages(r) : X4_OK;
     o->is_silent = false; /* The centre is heard again, but its number is still overdue. */
     return save(r);
 }

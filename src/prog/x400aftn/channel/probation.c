@@ -33,6 +33,8 @@ static int save(struct channel *c, struct probation_doubt doubt)
     pack_number(&row, doubt.after);
     pack_number(&row, doubt.last_listed);
     pack_number(&row, doubt.case_id);
+    pack_number(&row, doubt.first_losses.after);
+    pack_number(&row, doubt.first_losses.last);
     error = row.error;
     if (!error)
         error = state_put(c->gateway->state, &probation_table, SLICE_NONE, buf_view(&row));
@@ -91,16 +93,19 @@ static void list_first_losses(struct channel *c)
     static const char words[] =
         "These messages were sent on a connection that failed shortly after it was opened, so they "
         "may not have arrived. They are repeated only if the centre or an operator requests it.";
-    struct journal_span *span = &c->stability.first_losses;
+    struct probation_doubt doubt = c->stability.doubt;
     int64_t case_id;
     int error;
 
-    if (!span->last || !channel_has_in_doubt(c, *span))
+    if (!doubt.first_losses.last || !channel_has_in_doubt(c, doubt.first_losses))
         return;
     journal_begin(c->journal);
-    error = c->user->doubt(c->gateway, CHANNEL_IN_DOUBT, *span, words, &case_id);
+    error = c->user->doubt(c->gateway, CHANNEL_IN_DOUBT, doubt.first_losses, words, &case_id);
+    doubt.first_losses.last = 0;
+    if (!error)
+        error = save(c, doubt);
     if (journal_end_durably(c->journal, error) == X4_OK)
-        span->last = 0;
+        c->stability.doubt = doubt;
 }
 
 static int repeat_losses(struct channel *c)
@@ -116,11 +121,15 @@ static int repeat_losses(struct channel *c)
 
 /* ---- the beginning and the end --------------------------------------------------------------- */
 
+/* The end of a probation moves the listed messages from their case to the queue for the centre. On
+ * a looped line they would be stuck there, and could no longer be diverted. */
 void channel_end_probation(struct channel *c)
 {
     pthread_mutex_lock(&c->lock);
-    probation_end(&c->probation);
-    c->stability.proven_connection = c->progress.connection;
+    if (!c->status.is_looped) {
+        probation_end(&c->probation);
+        c->stability.proven_connection = c->progress.connection;
+    }
     pthread_mutex_unlock(&c->lock);
 }
 
@@ -149,13 +158,12 @@ static void record_change(struct channel *c)
 {
     const bool is_on_probation = channel_status(c).is_on_probation;
     const int64_t last = journal_head(c->journal).last;
+    const struct journal_span failed = {c->last_before_connection, last};
 
-    if (is_on_probation && !c->stability.probation_since) {
-        record_beginning(c, (struct probation_doubt){last, last});
-        c->stability.first_losses = (struct journal_span){c->last_before_connection, last};
-    } else if (!is_on_probation && c->stability.probation_since) {
+    if (is_on_probation && !c->stability.probation_since)
+        record_beginning(c, (struct probation_doubt){last, last, .first_losses = failed});
+    else if (!is_on_probation && c->stability.probation_since)
         record_end(c);
-    }
 }
 
 void channel_load_probation(struct channel *c)
@@ -167,11 +175,15 @@ void channel_load_probation(struct channel *c)
     arena_init(&arena, JOURNAL_MEMORY);
     if (state_get(c->gateway->state, &probation_table, SLICE_NONE, &arena, &value) == X4_OK) {
         struct cursor in = cursor_make(value);
-        struct probation_doubt doubt;
+        struct probation_doubt doubt = {.after = 0};
 
         doubt.after = unpack_number(&in, 0, last);
         doubt.last_listed = unpack_number(&in, 0, last);
         doubt.case_id = unpack_number(&in, 0, INT64_MAX);
+        if (cursor_left(&in)) { /* absent until 0.7.0 */
+            doubt.first_losses.after = unpack_number(&in, 0, last);
+            doubt.first_losses.last = unpack_number(&in, 0, last);
+        }
         c->probation.failures = PROBATION_FAILURES;
         record_beginning(c, in.error ? (struct probation_doubt){last, last} : doubt);
     }

@@ -235,6 +235,8 @@ size_t action_count_alike(const struct request *r, const struct position_case *c
     /* Each undelivered distress message needs its own decision. */
     if (c->is_distress && (case_kind_of(c)->offers & OFFER_GIVE_UP))
         return 0;
+    if (in_doubt_has_distress(r->g, c))
+        return 0;
     if (!c->is_distress && needs_confirmation(c) && !c->address)
         return 0;
     return cases_find_alike(r->g, c, &alike) ? 0 : alike.total;
@@ -422,13 +424,17 @@ void actions_describe(struct request *r, const struct topic *t, json_t *out)
     json_object_set_new(out, "actions", list);
 }
 
-/* Each distress message needs its own decision, and each new user needs its own address. */
+/* Each distress message needs its own decision, and each new user needs its own address. A list
+ * with distress may be resent or diverted in bulk, but not silenced or abandoned. */
 void actions_describe_for_bulk(struct request *r, const struct topic *t, json_t *out)
 {
+    const bool lists_distress = in_doubt_has_distress(r->g, &t->c);
     json_t *list = json_array();
     struct draft d;
 
     for (const struct action *a = actions; a->name && !t->c.is_distress; a++) {
+        if (lists_distress && a->offer != OFFER_IN_DOUBT)
+            continue;
         if (!action_is_for_alike(a) && a->offer != OFFER_ADD_USER)
             json_array_append_new(list, offer(r, t, a, &d, out));
     }

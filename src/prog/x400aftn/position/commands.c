@@ -213,6 +213,8 @@ static int settle_one(struct request *r, const struct action *all, int64_t id)
     }
     if (!error && !all->offer && may_list_messages(&t) && in_doubt_has_messages(r->g, id))
         return why_set(&r->why, X4_ESTATE, "it still lists messages");
+    if (!error && in_doubt_has_distress(r->g, &t.c))
+        return why_set(&r->why, X4_ESTATE, "it lists a distress message");
     if (error)
         return error;
     journal_begin(journal);

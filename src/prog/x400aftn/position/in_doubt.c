@@ -200,6 +200,48 @@ int in_doubt_count(const struct gateway *g, int64_t case_id)
     return error ? error : count;
 }
 
+bool in_doubt_has_distress(const struct gateway *g, const struct position_case *c)
+{
+    struct in_doubt_list list;
+    bool has_distress;
+
+    if (c->closed_ms || !(case_kind_of(c)->offers & OFFER_IN_DOUBT))
+        return false;
+    in_doubt_begin(&list, g, c->id);
+    has_distress = in_doubt_next(&list) && list.wants_distress;
+    return in_doubt_end(&list) != X4_OK || has_distress;
+}
+
+static size_t find_open_cases(const struct gateway *g, int64_t ids[CASE_IDS])
+{
+    struct query q =
+        state_query(state_reader(g->state), SQL("SELECT id, kind FROM cases WHERE is_open = 1"));
+    struct position_case c = {.kind = ""};
+    size_t count = 0;
+
+    while (count < CASE_IDS && query_next(&q, NULL, SQL_INTO(SQL_VAR(c.id), SQL_VAR(c.kind)))) {
+        if (case_kind_of(&c)->offers & OFFER_IN_DOUBT)
+            ids[count++] = c.id;
+    }
+    query_end(&q);
+    return count;
+}
+
+bool in_doubt_is_listed(const struct gateway *g, int64_t serial)
+{
+    int64_t ids[CASE_IDS];
+    const size_t count = find_open_cases(g, ids);
+
+    for (size_t i = 0; i < count; i++) {
+        const struct journal_span span = in_doubt_span(g, ids[i]);
+
+        if (serial > span.after && serial <= span.last)
+            return channel_has_in_doubt(station_of(g)->channel,
+                                        (struct journal_span){serial - 1, serial});
+    }
+    return false;
+}
+
 /* Returns the API's type AftnListed, or NULL if no message is listed. */
 static json_t *listed_json(const struct gateway *g, const struct position_case *c)
 {
@@ -261,8 +303,15 @@ json_t *in_doubt_case_json(const struct gateway *g, const struct position_case *
 
 /* ---- the regular review ---------------------------------------------------------------------- */
 
-/* The span of an outage that has not ended may still get messages. A silence also needs its alarm
- * for as long as it lasts. */
+/* The span of an outage that has not ended may still get messages, and a silence needs its alarm
+ * for as long as it lasts. A message that is unconfirmed is listed once it counts as sent. */
+static bool may_list_more(struct journal *journal, struct journal_span span)
+{
+    const int64_t unconfirmed = journal_oldest_unconfirmed(journal);
+
+    return span.last == INT64_MAX || (unconfirmed && unconfirmed <= span.last);
+}
+
 static void close_if_empty(const struct gateway *g, int64_t case_id)
 {
     struct journal *journal = station_of(g)->journal;
@@ -270,7 +319,7 @@ static void close_if_empty(const struct gateway *g, int64_t case_id)
     int error = X4_OK;
 
     journal_begin(journal);
-    if (read_span(g, case_id, &span) == X4_OK && span.last != INT64_MAX &&
+    if (read_span(g, case_id, &span) == X4_OK && !may_list_more(journal, span) &&
         !channel_has_in_doubt(station_of(g)->channel, span))
         error = position_close_doubt(g, case_id, "closed it, because no message is left in doubt");
     journal_end(journal, error);
@@ -288,21 +337,6 @@ static void postpone_expiry(const struct gateway *g, int64_t case_id)
     while (in_doubt_next(&list))
         journal_put(journal, &list.entry.kept);
     journal_end(journal, in_doubt_end(&list));
-}
-
-static size_t find_open_cases(const struct gateway *g, int64_t ids[CASE_IDS])
-{
-    struct query q =
-        state_query(state_reader(g->state), SQL("SELECT id, kind FROM cases WHERE is_open = 1"));
-    struct position_case c = {.kind = ""};
-    size_t count = 0;
-
-    while (count < CASE_IDS && query_next(&q, NULL, SQL_INTO(SQL_VAR(c.id), SQL_VAR(c.kind)))) {
-        if (case_kind_of(&c)->offers & OFFER_IN_DOUBT)
-            ids[count++] = c.id;
-    }
-    query_end(&q);
-    return count;
 }
 
 void in_doubt_review(const struct gateway *g, struct in_doubt_review *review)

@@ -13,6 +13,10 @@ int in_doubt_store(const struct gateway *g, int64_t case_id, struct journal_span
  * error. */
 int in_doubt_abandon(const struct gateway *g, int64_t case_id);
 bool in_doubt_has_messages(const struct gateway *g, int64_t case_id);
+/* Accepts any kind of case. Also returns true if the list cannot be read. */
+bool in_doubt_has_distress(const struct gateway *g, const struct position_case *c);
+/* Returns true if an open case lists this journal entry. */
+bool in_doubt_is_listed(const struct gateway *g, int64_t serial);
 
 /* Iterates over the messages of a case: distress first, and otherwise in the order of sending. */
 struct in_doubt_list {

@@ -52,10 +52,11 @@ static int check_amhs(const struct gateway *g, const struct topic *t, const stru
 }
 
 /* Other messages for the AFTN may wait in the gateway's queue, because no case depends on them. */
-static bool replaces_held_message(const struct topic *t, const struct action *a)
+static bool replaces_held_message(const struct gateway *g, const struct topic *t,
+                                  const struct action *a)
 {
     if (!t->c.id)
-        return false;
+        return a->effect != SENDS_NEW && in_doubt_is_listed(g, t->entry.kept.serial);
     if (a->offer == OFFER_ASK_REPETITION)
         return (case_kind_of(&t->c)->offers & OFFER_GIVE_UP) != 0;
     return a->effect != SENDS_NEW;
@@ -68,7 +69,7 @@ int obstacles_check_draft(struct request *r, const struct topic *t, const struct
         await_mapping(r->g, &d->m);
     if (d->into_amhs)
         return check_amhs(r->g, t, a, d, why);
-    if (replaces_held_message(t, a))
+    if (replaces_held_message(r->g, t, a))
         return channel_check_carrying(station_of(r->g)->channel, why);
     return X4_OK;
 }
