@@ -17,6 +17,7 @@ FIRST_SEED, LAST_SEED = map(int, os.environ.get('X400D_SEEDS', Form.pick('1-1', 
 FAULTS = ['dead', 'deaf', 'tunnel', 'loop']
 FAULTS_PER_SEED = Form.pick(3, len(FAULTS))
 ORIGINATORS = ['AAAAMHAA', 'AAAAMHAB']
+WEIGHTS = {'give-up': 1, 'give-up-alike': 12}  # The latter is only offered for a case that is confirmed.
 
 
 class Trial:
@@ -51,7 +52,7 @@ class Trial:
             return
         case = self.site.show(self.random.choice(cases))
         actions = offered(case)
-        weights = [1 if action.startswith('give-up') else 4 for action in actions]
+        weights = [WEIGHTS.get(action, 4) for action in actions]
         if self.site.fault in ('dead', 'tunnel', 'loop'):
             assert 'again' not in actions
         if not self.site.x.second.running:
