@@ -397,7 +397,9 @@ def test_a_report_counts_without_its_returned_content(scripted):
     store.answer(p7.DELETE, rose.NULL)
     store.show()
     store.release()
-    assert drop.wait_end() == 0 and drop.take('unknown')[0][1]['results']
+    assert drop.wait_end() == 0
+    [description] = drop.folders.glob('*/bounces/*.json')
+    assert json.loads(description.read_text())['results']
 
 
 def test_a_receipt_is_sent_although_the_store_delivers_under_another_name(office, scripted):
