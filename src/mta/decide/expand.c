@@ -66,6 +66,12 @@ static void leave_out(struct mta_work *w, const struct mta_party *party)
     mta_claim_note(w, (struct mta_claim){.fact = MTA_FACT_LISTED, .party = party->key});
 }
 
+static void leave_out_exempted(struct mta_work *w, const struct mta_party *party)
+{
+    leave_out(w, party);
+    mta_list_claim_exempted(w, party);
+}
+
 /* A nested list that a mail rule holds is expanded in a later transaction, which no longer has the
  * message's own recipients. The remote ones are therefore stored, like members in is_due(). */
 static void leave_out_recipient(struct mta_work *w, const struct mta_party *party)
@@ -90,7 +96,7 @@ static void note_exempted_from_copy(struct mta_work *w)
     BER_FOR(const struct or_name, name, names) {
         const struct mta_party party = mta_work_party(w, name);
 
-        leave_out(w, &party);
+        leave_out_exempted(w, &party);
     }
 }
 
@@ -111,7 +117,7 @@ static bool note_others(struct mta_work *w)
         if (root->decide.exempted.count) {
             party = mta_work_party(
                 w, BER_ITEM(root->decide.exempted, struct or_name, --root->decide.exempted.count));
-            leave_out(root, &party);
+            leave_out_exempted(root, &party);
         } else if (root->decide.listed == mta_work_envelope(root)->recipients.count) {
             return true;
         } else if (!mta_work_fields(root, root->decide.listed++)->unread) {

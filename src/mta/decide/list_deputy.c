@@ -54,6 +54,27 @@ static struct mta_claim of_list(const struct conf_object *deputy_list, const cha
         .fact = MTA_FACT_LED_BACK, .party = deputy_list->dn, .passage = word, .number = number};
 }
 
+/* 1984 P1 drops the exemptions from a copy that comes back, so those of our own mailboxes and lists
+ * are stored. Unlike MTA_FACT_EXEMPTED, this claim also matches a converted content. */
+static struct mta_claim stored_exemption(const struct mta_party *party)
+{
+    return (struct mta_claim){
+        .fact = MTA_FACT_LED_BACK, .party = party->key, .passage = "exempted"};
+}
+
+void mta_list_claim_exempted(struct mta_work *w, const struct mta_party *party)
+{
+    if (party->object)
+        mta_claim_add(w, stored_exemption(party));
+}
+
+static bool is_exempted(struct mta_work *w, const struct mta_party *member)
+{
+    if (mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_EXEMPTED, .party = member->key}))
+        return true;
+    return member->object && mta_claim_exists(w, stored_exemption(member));
+}
+
 static void note_exempted(struct mta_work *w)
 {
     struct mta_claim claim = {.fact = MTA_FACT_EXEMPTED, .party = "all are noted"};
@@ -174,7 +195,7 @@ static enum taker judge_member(struct search *s, const struct conf_object *list,
         w->error = X4_ENOMEM;
         return NOBODY;
     }
-    if (mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_EXEMPTED, .party = member.key}))
+    if (is_exempted(w, &member))
         return NOBODY;
     if (mta_party_is_list(&member) && has_redirect_rules(w) &&
         mta_claim_exists(w, list_led_back(s->lists[0], member.key)))

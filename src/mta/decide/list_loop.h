@@ -37,6 +37,8 @@ bool mta_list_has_local_taker(struct mta_work *work, const struct conf_object *l
 /* Returns true if an earlier transaction has expanded the list for this message. */
 bool mta_list_was_expanded(struct mta_work *work, uint32_t recipient,
                            const struct conf_object *list);
+/* Records that the originator has exempted this party from all lists. */
+void mta_list_claim_exempted(struct mta_work *work, const struct mta_party *party);
 /* Records that the list is being expanded for this recipient. */
 void mta_list_deputy_note_expansion(struct mta_work *work, uint32_t recipient,
                                     const struct conf_object *list);

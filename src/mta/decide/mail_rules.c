@@ -10,6 +10,7 @@
 #include "conf/directory/former_names.h"
 #include "mta/decide/decide.h"
 #include "mta/decide/redirect.h"
+#include "mta/decide/trace_loop.h"
 #include "mta/dedup/claim.h"
 #include "mta/dedup/dedup.h"
 #include "mta/dedup/resend.h"
@@ -84,8 +85,7 @@ bool mta_mail_rules_release(struct mta_work *w)
     return true;
 }
 
-/* Returns the current DN of the connector on which the original message arrived, or "". */
-static const char *source_of(struct mta_work *w, struct arena *scratch)
+const char *mta_original_source(struct mta_work *w, struct arena *scratch)
 {
     const struct conf_object *renamed;
     const char *dn;
@@ -140,9 +140,18 @@ static bool needs_hold(struct mta_work *w, const struct conf_rule *rule, struct 
     return !slice_find(history_of(w)->released_from, slice_str(entry));
 }
 
+/* A copy that returns to a list over 1984 P1 looks like a duplicate, but the list may have to
+ * bounce it (list_loop.c). */
+static bool is_dropped_as_duplicate(struct mta_work *w, uint32_t i)
+{
+    if (mta_revisit_is_assumed(w->root) && mta_work_list(w, &mta_work_fields(w, i)->name))
+        return false;
+    return !mta_dedup_may_deliver(w, i);
+}
+
 static void hold_recipient(struct mta_work *w, uint32_t i, const struct conf_rule *rule)
 {
-    struct mta_rule_hold *hold = mta_dedup_may_deliver(w, i) ? find_or_add_hold(w, rule) : NULL;
+    struct mta_rule_hold *hold = is_dropped_as_duplicate(w, i) ? NULL : find_or_add_hold(w, rule);
     uint32_t *all = hold ? mta_work_grow(w, hold->recipients, hold->count, sizeof(*all)) : NULL;
 
     if (!all)
@@ -271,7 +280,7 @@ static void track_skipped(struct mta_work *w, uint32_t i, const struct conf_rule
 bool mta_is_distress_traffic(struct mta_work *w)
 {
     return (w->next_history.is_distress || w->next_history.answers_distress) &&
-           !mta_is_internet_source(w->mta, source_of(w->root, w->arena));
+           !mta_is_internet_source(w->mta, mta_original_source(w->root, w->arena));
 }
 
 static bool apply_rules(struct mta_work *w, uint32_t i, struct mta_destination *destination,
@@ -282,7 +291,7 @@ static bool apply_rules(struct mta_work *w, uint32_t i, struct mta_destination *
                                      .envelope = mta_work_abridged(w),
                                      .recipient = mta_work_fields(w, i),
                                      .redirectors = w->routing.redirectors,
-                                     .source = source_of(w, scratch),
+                                     .source = mta_original_source(w, scratch),
                                      .size = mta_work_length(w),
                                      .is_distress = w->next_history.is_distress ||
                                                     w->next_history.answers_distress,

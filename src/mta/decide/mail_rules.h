@@ -22,6 +22,8 @@ bool mta_is_rule_copy(const struct mta_work *work);
 /* Returns true for a distress message or its acknowledgement. The sender decides what is distress,
  * so Internet mail does not count. */
 bool mta_is_distress_traffic(struct mta_work *work);
+/* Returns the current DN of the connector on which the original message arrived, or "". */
+const char *mta_original_source(struct mta_work *work, struct arena *scratch);
 /* Passes on to a derived message what the rules need to know about its parent. */
 void mta_mail_rules_inherit(struct mta_work *derived, struct mta_work *parent, bool is_new_copy);
 

@@ -4,6 +4,7 @@
 #include "mta/decide/trace_loop.h"
 
 #include "mta/decide/decide.h"
+#include "mta/decide/mail_rules.h"
 #include "mta/dedup/claim.h"
 #include "mta/routing/routing.h"
 
@@ -21,13 +22,14 @@ static bool is_from_other_domain(const struct mta_work *w, const struct ber_list
 
 /* A trace does not distinguish the sites of one domain, so the operator has to configure them. A
  * real loop is then detected one pass later. */
-static struct mts_loop_limits loop_limits(const struct mta_work *w, const struct ber_list *trace)
+static struct mts_loop_limits loop_limits(const struct mta_work *w, const char *source,
+                                          const struct ber_list *trace)
 {
     struct mts_loop_limits limits = mts_loop_defaults;
     struct mta_next_hop from;
 
     limits.sites = 0;
-    if (trace->count > 1 && mta_describe_next_hop(w->mta, w->source, &from))
+    if (trace->count > 1 && mta_describe_next_hop(w->mta, source, &from))
         limits.sites = from.own_domain_beyond ? 1 : 0;
     return limits;
 }
@@ -39,9 +41,36 @@ static bool is_from_1984_partner(const struct mta_work *w)
     return mta_describe_next_hop(w->mta, w->source, &from) && from.to_1984;
 }
 
-bool mta_revisit_is_assumed(const struct mta_work *w)
+/* The result of the check on arrival is not stored with a held or deferred message, so its trace is
+ * read again. A copy that a list or a redirection has made also has our own elements at the end. */
+static bool was_queued_on_revisit(struct mta_work *w, const char *source)
 {
-    return w->decide.excused && is_from_1984_partner(w);
+    const struct mts_identity *own = &w->mta->settings->identity;
+    struct ber_list trace = mta_work_envelope(w)->trace;
+    struct mts_loop_limits limits;
+    struct mta_next_hop from;
+
+    if (!mta_describe_next_hop(w->mta, source, &from) || !from.to_1984)
+        return false;
+    if (from.has_domain && mts_gdi_equal(&from.domain, &own->gdi))
+        return false;
+    while (trace.count > 0 && mts_trace_ends_with(&trace, &own->gdi))
+        trace.count--;
+    limits = loop_limits(w, source, &trace);
+    return mts_loop_check(own, &trace, NULL, true, &limits) == MTS_LOOP_EXTERNAL;
+}
+
+bool mta_revisit_is_assumed(struct mta_work *w)
+{
+    struct arena scratch;
+    bool is_revisit;
+
+    if (!w->replaced || w->kind != STORE_MESSAGE)
+        return w->decide.excused && is_from_1984_partner(w);
+    arena_init(&scratch, MTA_ARENA);
+    is_revisit = was_queued_on_revisit(w, mta_original_source(w, &scratch));
+    arena_free(&scratch);
+    return is_revisit;
 }
 
 /* 1984 P1 cannot record that a partner has redirected the message or expanded a list, so we assume
@@ -106,7 +135,7 @@ static enum mts_loop check_loop(struct mta_work *w, const struct ber_list *trace
                                 const struct ber_list *internal)
 {
     const struct mta_settings *s = w->mta->settings;
-    struct mts_loop_limits limits = loop_limits(w, trace);
+    struct mts_loop_limits limits = loop_limits(w, w->source, trace);
     const bool elsewhere = is_from_other_domain(w, trace);
     struct mts_identity own = s->identity;
     enum mts_loop loop = mts_loop_check(&own, trace, internal, elsewhere, &limits);

@@ -10,5 +10,5 @@
 enum mts_loop mta_check_trace(struct mta_work *w, const struct ber_list *trace,
                               const struct ber_list *extensions);
 /* Returns true if the object has passed here before, and was admitted only because a 1984 partner
- * may have forwarded it (R2.6j). */
-bool mta_revisit_is_assumed(const struct mta_work *work);
+ * may have forwarded it (R2.6j). The object may have been held or deferred since. */
+bool mta_revisit_is_assumed(struct mta_work *work);
