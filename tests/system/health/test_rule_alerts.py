@@ -1,13 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """Alerts about held mail, and about the copies that mail rules make."""
+import itertools
+
 import pytest
 
+from harness.ber import ia5, tlv
 from harness.mta import wait_for
 from harness.paged import HOUR, MINUTE, paged_site
+from harness.tester import ipm
 
 pytestmark = pytest.mark.unrecorded('only the alerts are of interest')
 
 UNKNOWN_ADDRESS = 1, 0
+NUMBERS = itertools.count()
 
 
 @pytest.fixture
@@ -17,8 +22,10 @@ def s(world):
 
 
 def send(s, count=1):
+    """Each message has its own text, because identical ones that go back to Paris look like a loop."""
     for _ in range(count):
-        s.paris.send([s.mta.place.user('ann')])
+        text = tlv(0xa0, tlv(0x31), ia5(f'message {next(NUMBERS)}\r\n'))
+        s.paris.send([s.mta.place.user('ann')], content=ipm(text))
 
 
 def acknowledge(s):
