@@ -385,8 +385,11 @@ int mts_compute_outcomes(struct mts_message_evidence *message, struct arena *are
         return X4_ENOMEM;
     arena_init(&s.scratch, LIMIT_ENVELOPE_ARENA);
     index_numbers(&s);
-    for (size_t i = 0; i < message->recipient_count; i++)
+    for (size_t i = 0; i < message->recipient_count; i++) {
         note_second_copy(&s, message->recipients[i].redirected_to);
+        if (message->recipients[i].was_addressed_again)
+            note_second_copy(&s, i);
+    }
     for (size_t i = 0; !s.error && i < message->report_count; i++)
         assign_report(&s, &message->reports[i]);
     add_foreign_recipients(&s);

@@ -71,6 +71,7 @@ struct mts_recipient_outcome {
     size_t redirected_to; /* by this MTA; otherwise MTS_NO_RECIPIENT */
     /* Set this to what this MTA did. mts_compute_outcomes() replaces it with the outcome. */
     enum mts_result result;
+    bool was_addressed_again; /* This MTA has seen a further copy, as from another MTA's list. */
 
     /* Set by mts_compute_outcomes(). */
     const struct mts_reported_result *report; /* that decided the result; NULL if none did */

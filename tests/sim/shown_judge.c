@@ -24,6 +24,7 @@ struct result {
     uint64_t report;
     int address, intended;
     int first_list;      /* in the report's expansion history */
+    int destination;     /* of a report that has no history */
     int64_t number;      /* in the report */
     int64_t true_number; /* of the letter's recipient that has led to the result */
     bool is_delivery, is_handover;
@@ -166,6 +167,7 @@ static void add_recorded_result(struct case_ *c, const json_t *detail)
                       .address = address_in(detail, "address"),
                       .intended = address_in(detail, "intended"),
                       .first_list = address_in(detail, "via-list"),
+                      .destination = address_in(detail, "destination"),
                       .number = x4_json_int(detail, "recipient"),
                       .true_number = x4_json_int(detail, "recipient"),
                       .is_delivery = x4_json_flag(detail, "delivered"),
@@ -238,9 +240,59 @@ static bool is_delivery_unreported(const struct case_ *c, const struct recipient
     return r->was_stopped;
 }
 
-/* The MTA that refused one copy cannot have known of the other. */
-static bool has_had_two_copies(const struct case_ *c)
+/* Returns true if another MTA than the originator's redirects `from` to the recipient. */
+static bool is_redirected_elsewhere(const struct case_ *c, int from, const struct recipient *r)
 {
+    return from != r->address && from / 100 != c->node->number &&
+           sim_deputies_lead(c->world->plan, c->letter->entry, from).to == r->address;
+}
+
+/* Returns true if another MTA has made a further copy for the recipient, for a list or a
+ * redirection. */
+static bool was_addressed_elsewhere(const struct case_ *c, const struct recipient *r)
+{
+    for (unsigned i = 0; i < c->letter->entry->to_count; i++) {
+        if (is_redirected_elsewhere(c, c->letter->entry->to[i], r))
+            return true;
+    }
+    SIM_NOTES(n, c->world)
+    {
+        const struct sim_entry *list;
+
+        if (n->seen != SIM_EXPANDED || n->id != c->id)
+            continue;
+        list = sim_list_of(c->world->plan, n->address);
+        for (unsigned i = 0; list && i < list->to_count; i++) {
+            if (list->to[i] == r->address && n->node != c->node->number)
+                return true;
+            if (is_redirected_elsewhere(c, list->to[i], r))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the originator's MTA has received a copy for the recipient from a peer. */
+static bool has_come_back_for(const struct case_ *c, const struct recipient *r)
+{
+    SIM_NOTES(n, c->world)
+    {
+        const bool is_reception = n->seen == SIM_ARRIVED && n->peer && !n->is_in_doubt;
+
+        if (is_reception && n->id == c->id && n->node == c->node->number &&
+            n->address == r->address)
+            return true;
+    }
+    return false;
+}
+
+/* The MTA that refused one copy cannot have known of the other. */
+static bool has_had_two_copies(const struct case_ *c, const struct recipient *r)
+{
+    if (c->is_end && has_come_back_for(c, r))
+        return false;
+    if (c->has_lists && was_addressed_elsewhere(c, r))
+        return true;
     SIM_NOTES(n, c->world)
     {
         if (n->seen == SIM_TAKEN_UP && n->id == c->id)
@@ -301,6 +353,20 @@ static bool points_elsewhere(const struct case_ *c, const struct result *result,
            was_addressed_here(c, result->address);
 }
 
+/* A report can arrive twice: on its way to a list, and again with that list's mark. */
+static bool is_known_to_be_about_member(const struct case_ *c, uint64_t report)
+{
+    ARRIVED_RESULTS(result, c)
+    {
+        const bool is_for_named_list =
+            is_named(c, result->destination) && is_list(c, result->destination);
+
+        if (result->report == report && (result->has_list_history || is_for_named_list))
+            return true;
+    }
+    return false;
+}
+
 /* All that is known of a list is the failure of one address, with the number of the list. The
  * report on an alias looks the same. */
 static bool is_list_like_an_alias(const struct case_ *c, const struct recipient *list)
@@ -314,6 +380,11 @@ static bool is_list_like_an_alias(const struct case_ *c, const struct recipient 
     {
         if (result->address == list->address)
             return false;
+        if (result->destination == list->address && result->number == list->number)
+            return false;
+        /* The number of a known member identifies no list, and does not look like an alias. */
+        if (!result->first_list && is_known_to_be_about_member(c, result->report))
+            continue;
         if (result->number == list->number && !result->is_delivery && !result->has_list_history)
             failure = result;
         if (points_elsewhere(c, result, list))
@@ -439,7 +510,7 @@ static void judge_resend_safe(const struct case_ *c, struct recipient *r)
 {
     if (!r->has_it)
         return;
-    if (!is_delivery_unreported(c, r) || !has_had_two_copies(c))
+    if (!is_delivery_unreported(c, r) || !has_had_two_copies(c, r))
         sim_violated(c->world, "safe-to-resend", c->letter->serial,
                      "recipient %d has it, but the status says \"resend-safe\" after %zu of %zu "
                      "reported results",

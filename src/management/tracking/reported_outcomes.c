@@ -26,6 +26,45 @@ static struct mts_reported_result read_report(const json_t *detail)
     return report;
 }
 
+/* Only the report on a member is addressed to a list or its owner. An unknown address proves
+ * nothing, because another MTA may have rewritten the originator. */
+static void read_destination(const struct tracked_message *m, const json_t *detail,
+                             struct mts_reported_result *report)
+{
+    const char *destination = x4_json_text(detail, "destination");
+    const size_t index = recipient_index_of(m, destination);
+
+    if (index == MTS_NO_RECIPIENT || x4_json_text_is(m->json, "originator", destination))
+        return;
+    report->is_about_member = true;
+    /* The number distinguishes the list from an owner who is also a recipient. */
+    if (report->number > 0 && recipient_state_at(m, index)->number == report->number)
+        report->list = destination;
+}
+
+/* The report on a member can pass this MTA on its way to the list, after a 1984 link has removed
+ * its history. It is then recognised by its destination, or when the list sends it back marked. */
+static int find_reports_on_members(const struct tracked_message *m,
+                                   struct mts_reported_result *reports)
+{
+    json_t *marked = json_object(); /* The keys are the identifiers of reports. */
+    int error = marked ? X4_OK : X4_ENOMEM;
+
+    JSON_FOR_AT(i, detail, m->reports) {
+        const char *id = x4_json_text(detail, "report");
+
+        if (id && reports[i].is_about_member && json_object_set_new(marked, id, json_true()))
+            error = X4_ENOMEM;
+    }
+    JSON_FOR_AT(i, detail, m->reports) {
+        if (json_object_get(marked, x4_json_text(detail, "report")))
+            reports[i].is_about_member = true;
+        read_destination(m, detail, &reports[i]);
+    }
+    json_decref(marked);
+    return error;
+}
+
 static int collect_evidence(const struct tracked_message *m, struct arena *arena,
                             struct mts_message_evidence *e)
 {
@@ -48,11 +87,12 @@ static int collect_evidence(const struct tracked_message *m, struct arena *arena
             .redirected_to =
                 recipient_index_of(m, is_redirected ? x4_json_text(state->json, "detail") : NULL),
             .result = state->result,
+            .was_addressed_again = state->was_addressed_again,
         };
     }
     JSON_FOR_AT(i, detail, m->reports)
         e->reports[i] = read_report(detail);
-    return X4_OK;
+    return find_reports_on_members(m, e->reports);
 }
 
 /* The usual advice would blame the recipient's own address. */

@@ -206,6 +206,8 @@ static void note_outcome(struct recipient_state *r, const struct meaning *m,
 {
     enum mts_result result = m->result;
 
+    if (r && slice_eq(t->action, SLICE_LIT("distributed")))
+        r->was_addressed_again = true;
     /* Mail that a loop brings back fails here, although an earlier copy has been delivered. */
     if (!r || (r->rank == RANK_DELIVERED && m->rank < RANK_DELIVERED))
         return;
@@ -319,6 +321,8 @@ static void add_arrived_recipients(struct tracked_message *m, const struct store
 
         if (r && !r->number && !has_come_back)
             r->number = number;
+        if (r && has_come_back)
+            r->was_addressed_again = true;
     }
     JSON_FOR(position, json_object_get(detail, "report-requests")) {
         struct recipient_state *r =

@@ -231,6 +231,7 @@ static void track_results(struct mta_work *w)
     const struct or_name *list =
         mts_report_first_list(&w->apdu.report.envelope.extensions, w->arena);
     const char *list_text = list ? mta_name_text(w->arena, list, false) : NULL;
+    const char *destination = mta_name_text(w->arena, &w->apdu.report.envelope.destination, false);
     json_t *is_member = list_member_flag(w);
     struct buf subject;
 
@@ -244,6 +245,8 @@ static void track_results(struct mta_work *w)
 
         json_object_set(detail, "list-member", is_member);
         json_object_set_new(detail, "via-list", json_string(list_text));
+        if (!json_is_true(is_member))
+            json_object_set_new(detail, "destination", json_string(destination));
         mta_track(w->mta, w->txn, buf_cstr(&subject),
                   delivered ? "reported-delivered" : "reported-failed", detail);
     }

@@ -35,6 +35,7 @@ struct sent {
     enum mts_recipient_role role;
     size_t redirected_to; /* the position, counted from 1 */
     int64_t number;       /* if it is not the position */
+    bool was_addressed_again;
 };
 
 static const struct outcome_case {
@@ -170,6 +171,10 @@ static const struct outcome_case {
      {{ANN, PENDING, .redirected_to = 2}, {BOB, FAILED}},
      {{0}},
      "pending failed"},
+    {"nor does a copy that came back from another MTA's list",
+     {{TEAM, RELAYED}, {ANN, FAILED, .was_addressed_again = true}},
+     {{0}},
+     "relayed failed"},
     {"the history shows a list, even if the member is also ours",
      {{TEAM, RELAYED}, {ANN, RELAYED, MTS_ROLE_DERIVED}},
      {{FAILED, TWO, ANN, 1, .is_about_member = true, .list = TEAM}, {FAILED, ONE, .number = 1}},
@@ -232,8 +237,9 @@ static void check_order(const struct outcome_case *c, const struct mts_reported_
         const int64_t number = s->number ? s->number : (int64_t)i + 1;
 
         recipients[m.recipient_count++] = (struct mts_recipient_outcome){
-            s->address, s->role == MTS_ROLE_SPECIFIED ? number : 0, s->role,
-            s->redirected_to ? s->redirected_to - 1 : MTS_NO_RECIPIENT, s->result};
+            s->address, s->role == MTS_ROLE_SPECIFIED ? number : 0,
+            s->role,    s->redirected_to ? s->redirected_to - 1 : MTS_NO_RECIPIENT,
+            s->result,  s->was_addressed_again};
     }
     arena_init(&arena, MIB);
     buf_init(&text, MIB);
