@@ -564,7 +564,8 @@ static void the_operator_steers_the_queue(void **state)
                      X4_OK);
     bench_settle(b);
     assert_int_equal(bench_queued(b, TO_PARIS), 0);
-    assert_failed_with(bench_entry(b, BOX_ANN, 0), MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG);
+    /* Since the restart the item has been in doubt, which replaces the operator's reason. */
+    assert_failed_with(bench_entry(b, BOX_ANN, 0), MTS_TRANSFER_FAILURE, MTS_CONTENT_TOO_LONG);
     assert_int_equal(mta_delete(b->mta, cached(b->mta, item), done), X4_ENOTFOUND);
 }
 
