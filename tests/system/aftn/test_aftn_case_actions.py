@@ -75,11 +75,17 @@ def test_a_list_outlasts_copies_for_other_addressees_and_the_retention(circuit):
     assert site.x.ask(f'/v1/aftn/journal/{message["entry"]}', gateway='G1')
 
 
+def execute(site, statement):
+    with contextlib.closing(sqlite3.connect(site.x.gateway.state / 'state.db', timeout=60)) as db, db:
+        return db.execute(statement).fetchall()
+
+
 def test_a_complaint_rings_only_when_a_message_is_at_stake(circuit):
     site = OutageSite(circuit)
     site.break_line('deaf')
     site.x.mta.ctl('aftn', 'write', '--text', 'SVC TEST', '--gateway', 'G1')
     wait_for(lambda: site.discarded, 'the service message is lost')
+    wait_for(lambda: not execute(site, 'SELECT 1 FROM journal WHERE state != 0'), 'it counts as sent')
     site.notice_fault()
     assert not site.cases()
     plan = site.lose(to=WITHOUT_ALTERNATE)
@@ -102,18 +108,14 @@ def test_the_connection_whose_failure_begins_a_probation_is_in_doubt(circuit):
 
 def test_a_kill_at_the_start_of_a_probation_loses_no_case(circuit):
     """A trigger keeps the gateway from opening the case before it is killed."""
-    def execute(statement):
-        with contextlib.closing(sqlite3.connect(site.x.gateway.state / 'state.db', timeout=60)) as db, db:
-            return db.execute(statement).fetchall()
-
     site = OutageSite(circuit)
     site.break_line('tunnel')
     plan = site.lose()
-    execute("CREATE TRIGGER no_cases BEFORE INSERT ON cases BEGIN SELECT RAISE(ABORT, 'not yet'); END")
+    execute(site, "CREATE TRIGGER no_cases BEFORE INSERT ON cases BEGIN SELECT RAISE(ABORT, 'not yet'); END")
     site.centre.close()
-    wait_for(lambda: execute("SELECT 1 FROM kept WHERE kind = 'probation'"), 'the probation is saved')
+    wait_for(lambda: execute(site, "SELECT 1 FROM kept WHERE kind = 'probation'"), 'the probation is saved')
     site.x.gateway.kill()
-    execute('DROP TRIGGER no_cases')
+    execute(site, 'DROP TRIGGER no_cases')
     site.x.gateway.start()
     assert site.listed(site.only_case()) == [plan]
     site.restart()

@@ -177,13 +177,14 @@ def test_messages_in_flight_survive_kills_and_can_be_given_up(circuit):
     x.mta.ctl('aftn', 'act', cases[given_up]['case'], 'give-up')
     [report] = x.tester.wait()  # The circuit is still down.
     assert (report.subject, list(report.outcomes.values())) == (traffic.identifiers[given_up], [NOT_TAKEN])
+    # The gateway passes this to x400d from memory, so the kill must not come first.
+    wait_for(lambda: 'never confirmed the message' in tracking(x, cases[given_up]), 'the loss is tracked')
     x.gateway.kill()
     x.centre.received.clear()
     traffic.repair()
     x.gateway.start()
     assert x.centre.texts(len(kept)) == kept
     traffic.expect_reports(len(kept))
-    wait_for(lambda: 'never confirmed the message' in tracking(x, cases[given_up]), 'the loss is tracked')
     assert not x.centre.received
     traffic.expect_nothing_more()
 
