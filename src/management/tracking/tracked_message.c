@@ -201,6 +201,14 @@ void recipient_show_outcome(json_t *recipient, const char *action, const json_t 
     set_outcome(recipient, meaning_of(slice_str(action)), detail, time_ms);
 }
 
+/* The recipient's own copy has failed. Following another copy would hide that failure. */
+static bool is_redirection_of_further_copy(const struct recipient_state *r,
+                                           const struct store_track *t)
+{
+    return slice_eq(t->action, SLICE_LIT("redirected")) && r->was_addressed_again &&
+           mts_result_is_failure(r->result);
+}
+
 static void note_outcome(struct recipient_state *r, const struct meaning *m,
                          const struct store_track *t, const json_t *detail)
 {
@@ -210,6 +218,8 @@ static void note_outcome(struct recipient_state *r, const struct meaning *m,
         r->was_addressed_again = true;
     /* Mail that a loop brings back fails here, although an earlier copy has been delivered. */
     if (!r || (r->rank == RANK_DELIVERED && m->rank < RANK_DELIVERED))
+        return;
+    if (is_redirection_of_further_copy(r, t))
         return;
     if (result == MTS_RESULT_FAILED)
         result = mts_result_of_failure(x4_json_text(detail, "reason"),
