@@ -36,6 +36,9 @@ static void read_destination(const struct tracked_message *m, const json_t *deta
 
     if (index == MTS_NO_RECIPIENT || x4_json_text_is(m->json, "originator", destination))
         return;
+    /* The owner of a remote list may also be one of its members, whose copy has come back. */
+    if (recipient_state_at(m, index)->role == MTS_ROLE_FOREIGN)
+        return;
     report->is_about_member = true;
     /* The number distinguishes the list from an owner who is also a recipient. */
     if (report->number > 0 && recipient_state_at(m, index)->number == report->number)
