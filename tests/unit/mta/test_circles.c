@@ -175,7 +175,7 @@ static void each_issue_of_a_bulletin_ends_in_a_circle(void **state)
 
 static void different_texts_may_have_one_identifier(void **state)
 {
-    char text[16];
+    static char text[16];
 
     content.author = BOB;
     content.text = text;
