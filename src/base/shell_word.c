@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* Names and addresses come from strangers, and must stay one word when the line is pasted. */
+/* Names and addresses are untrusted input, and must stay one word when the line is pasted. */
 void put_shell_word(const char *word, struct buf *out)
 {
     static const char plain[] =

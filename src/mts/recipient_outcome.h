@@ -10,6 +10,8 @@
  *   for an alias.
  * - If the recipient is known to be a list, or reports came for several other addresses, it has
  *   been expanded, and a failure is the failure of a member.
+ * - Indirect evidence of an arrival replaces an abandoned transfer. It replaces a definite failure
+ *   only if a delivery report names the recipient as the intended one.
  *
  * Addresses are texts, as the callers store them. They are parsed only if the texts differ. */
 #pragma once
