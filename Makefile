@@ -12,9 +12,9 @@ SIM_FROM ?= 1
 SIMULATOR = X400_STRICT_BER=1 X400_STRICT_READS=1 build-optimised/tests/sim/x400sim
 # Files for "make lint"; none: all.
 FILES ?=
-# Stages for "make release-check"; none: all. STAGE=list lists them, and STAGE=status shows their results.
+# Stages for "make release-check" and "make long-check". STAGE=list lists them, and STAGE=status shows their results.
 STAGE ?=
-# AGAIN=yes makes "make release-check" repeat stages that have passed.
+# AGAIN=yes makes these two targets repeat stages that have passed.
 AGAIN ?=
 # CHECK=yes makes "make deb" run the tests of debian/rules.
 CHECK ?=
@@ -22,7 +22,7 @@ TEST_PACKAGES = build test-all page npm browser mail lint fresh clamscan
 # The release of Debian for "make fresh": 12, 13 or testing.
 DEBIAN ?= 13
 
-.PHONY: help build page dist demo demo-access demo-aftn demo-swim demo-cluster demo-mail demo-web test test-all test-cluster release-check simulator asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
+.PHONY: help build page dist demo demo-access demo-aftn demo-swim demo-cluster demo-mail demo-web test test-all test-cluster release-check long-check simulator asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
 	@echo "make demo           send a message between two MTAs, and diagnose a rejection"
@@ -35,9 +35,10 @@ help:
 	@echo "make test           build and run the quick tests (any user, about five minutes)"
 	@echo "make test-all       run the short version of every test"
 	@echo "                    (as root; installs many packages)"
-	@echo "make release-check  run every check that has not passed on this commit (hours);"
+	@echo "make release-check  run the stages that every release needs (hours, as root);"
 	@echo "                    STAGE=NAME runs one stage, and AGAIN=yes repeats it;"
 	@echo "                    STAGE=list lists the stages, and STAGE=status their results"
+	@echo "make long-check     run the remaining stages (many hours); same options"
 	@echo "make test-cluster   run the full cluster tests and report their measurements"
 	@echo "                    (as root, on an idle host)"
 	@echo "make build          build into build/"
@@ -111,11 +112,11 @@ test-all:
 	@tools/run-tests all
 
 # Install podman first: the test site's hosts see this machine's files, and would find its new units when they reboot.
-release-check:
+release-check long-check:
 ifeq ($(filter list status,$(STAGE)),)
 	@tools/deps $(TEST_PACKAGES) container
 endif
-	@tools/run-tests $(if $(filter yes,$(AGAIN)),--again) release $(STAGE)
+	@tools/run-tests $(if $(filter yes,$(AGAIN)),--again) $(@:-check=) $(STAGE)
 
 test-cluster:
 	@tools/deps build test-all mail

@@ -11,8 +11,9 @@ import sys
 from collections.abc import Callable, Sequence
 
 from .catalogue import MesonTest, Selection, meson_targets, meson_tests, web_tests
-from .lanes import Phase
-from .stages import Build, Checks, FullForms, Inventory, Meson, MesonBuild, NewSeeds, Page, Pytest, Stage
+from .lanes import Lane, Phase
+from .stages import (C_TESTS, MANUAL, Build, Checks, Inventory, Listing, Meson, MesonBuild, NewSeeds, Page,
+                     Pytest, Stage)
 from .tiers import Tiers, up_to
 
 TIERS = Tiers()
@@ -25,8 +26,17 @@ LAST_RELEASE = 'build-last-release/build'
 SITE = 'tests/complete_site'
 SITE_FORMS = 'single-host', 'pacemaker', 'active-active'
 MONTH, FAULT_MATRIX = f'{SITE}/test_healthy_month.py::test_a_month', f'{SITE}/test_fault_matrix.py'
+RESTORE = f'{SITE}/test_restore.py'
 SYSTEM = ['tests', '--ignore=tests/cluster', f'--ignore={SITE}']
 CLUSTER_FAILURES = ['tests/cluster/test_failures.py', 'tests/cluster/test_both_kinds.py']
+# The documents that go into the packages, apart from those for developers.
+USER_DOCUMENTS = (*MANUAL, 'README.md', 'NEWS.md', 'SECURITY.md')
+LINTED_TESTS = (*C_TESTS, 'tests/*.py', 'web/*')
+# The tests that tools/prove-fresh runs on the packages.
+GUIDE_TESTS = ('tests/system/tooling/test_user_guide.py', 'tests/gateway/test_guide.py',
+               'tests/cluster/test_cluster_guide.py')
+UPGRADE = f'{SITE}/test_upgrade.py'
+FULL = {'X400D_FULL': '1'}
 DISTANT_DATABASE = {'X400D_FAR': '20'}
 # The ninja targets below tests/ that system tests of the quick tier use.
 SYSTEM_TEST_TOOLS = ('tests/system/', 'tests/sim/')
@@ -48,14 +58,31 @@ class Plan:
     build: str  # the directory with the programs for the system tests
     phases: list[Phase]
     allows_any_skip: bool = False
-    # These stages have limits that depend on the host, so the release check reports them separately.
+    # The stages of "make long-check".
+    long: list[Stage] = dataclasses.field(default_factory=list)
+    # "make long-check" also runs these. Their limits depend on the host, so they are reported separately.
     bounds: list[Stage] = dataclasses.field(default_factory=list)
+    # Other stages include the tests of these, so they run only when they are named.
+    repeats: list[Stage] = dataclasses.field(default_factory=list)
+    is_long_check: bool = False
 
     def stages(self) -> list[Stage]:
         return [stage for phase in self.phases for lane in phase for stage in lane]
 
     def tests(self) -> list[Stage]:
         return [stage for stage in self.stages() if not isinstance(stage, Build)]
+
+    def required(self) -> list[Stage]:
+        return [stage for stage in self.tests() if stage not in self.long + self.bounds + self.repeats]
+
+    def unnamed(self) -> list[Stage]:
+        """The stages that run if none is named."""
+        return self.long + self.bounds if self.is_long_check else self.required()
+
+    def add_lane(self, lane: Lane, beside: str) -> None:
+        other = self.stage(beside)
+        self.phases = [[*phase, lane] if any(other in each for each in phase) else phase
+                       for phase in self.phases]
 
     def stage(self, name: str) -> Stage:
         return next(stage for stage in self.stages() if stage.name == name)
@@ -154,6 +181,7 @@ def ci(last_expected_tier: str = 'ci') -> Plan:
 
     lint = Checks('lint', ['sh', '-c', 'tools/setup build-clang && exec tools/lint --change build-clang'])
     lint.described('the linters, on the files that differ from the last release')
+    lint.reading(*LINTED_TESTS)
     inventory = Inventory('tiers', OPTIMISED, up_to(last_expected_tier)).needing(optimised)
     inventory.described('every test belongs to a tier')
     unit = Meson('unit', OPTIMISED, runs_optimised_in_ci).needing(optimised).in_memory()
@@ -173,13 +201,15 @@ def ci(last_expected_tier: str = 'ci') -> Plan:
     browser = Page('sample-browser', [file for file in web_tests() if TIERS.tier_of(file) == 'ci'])
     browser.needing(optimised).described('a sample of the web console\'s tests')
     ratchet = Stage('ratchet', ['tests/bench/run', 'ratchet', OPTIMISED, '--against', LAST_RELEASE])
-    ratchet.needing(optimised, old_daemon).in_memory()
+    ratchet.needing(optimised, old_daemon).reading('tests/bench/*').in_memory()
     ratchet.described('x400d executes no more instructions than the last release')
+    readme = fresh_debian('readme', '13', 'demo', 'test')
+    readme.reading(*USER_DOCUMENTS, *C_TESTS, *TIERS.pytest_files('quick'))
 
     return Plan(OPTIMISED, [
         [[optimised, inventory, asan, old_daemon], [lint]],
         [[system, unit, decoders], [services], [site, cluster, browser, ratchet]],
-        [[fresh_debian('readme', '13', 'demo', 'test')]]])
+        [[readme]]])
 
 
 def sanitizer_phases(optimised: Stage) -> list[Phase]:
@@ -197,11 +227,11 @@ def sanitizer_phases(optimised: Stage) -> list[Phase]:
     unit.needing(reset).in_memory().described('all tests in C under ASan and UBSan')
     system = Pytest('asan-system', ['--record=no', '-m', 'not plain', WORKERS, *exposed], counted, fixed)
     system.needing(optimised, reset).in_memory().described('the daemons under ASan, with untrusted input')
-    coverage = Stage('asan-coverage', ['tools/coverage', 'build-asan']).needing(unit, system)
+    coverage = Stage('asan-coverage', ['tools/coverage', 'build-asan']).needing(unit, system).reading()
     coverage.described('the minimum line coverage of the other two ASan stages')
     threads = Meson('tsan-unit', 'build-tsan', lambda test: 'threads' in test.suites, fixed).needing(tsan)
     threads.described('the threaded tests in C under TSan')
-    daemons = Pytest('tsan-system', ['-m', 'threads', 'tests'], {'X400D_SANITIZED': 'build-tsan'}, fixed)
+    daemons = Pytest('tsan-system', ['-m=threads', 'tests'], {'X400D_SANITIZED': 'build-tsan'}, fixed)
     daemons.needing(optimised, tsan).described('the daemons under TSan')
     return [[[asan, reset, tsan]], [[unit, coverage], [system, threads, daemons]]]
 
@@ -211,9 +241,10 @@ def all_tests(last_expected_tier: str = 'ci') -> Plan:
     optimised = plan.stage('build-optimised')
     rest = ['--tier=release', '--part=short-form']
 
-    planted = Checks('planted', ['tests/planted/run', '--read-only']).in_memory()
+    planted = Checks('planted', ['tests/planted/run', '--read-only']).reading(*C_TESTS).in_memory()
     planted.described('the tests find faults that are planted in the source')
-    slow = Pytest('system-slow', [*rest, *SYSTEM]).in_idle_time().within(minutes=120)
+    slow = Pytest('system-slow', [*rest, *SYSTEM, '--numprocesses=2', '--dist=loadfile'])
+    slow.in_idle_time().within(minutes=120)
     slow.described('the system tests that take too long for CI, such as the saved simulator plans')
     far = Pytest('cluster-far', [*rest, 'tests/cluster'], DISTANT_DATABASE)
     far.described('the remaining cluster tests, with the database 20 ms away')
@@ -228,65 +259,104 @@ def all_tests(last_expected_tier: str = 'ci') -> Plan:
     return plan
 
 
-def time_lapse_lane(form: str, optimised: Stage) -> list[Stage]:
-    """These tests spend most of their time waiting, so the forms run side by side."""
+def site_lane(form: str) -> list[Stage]:
+    restore = Pytest(f'site-restore-{form}', [RESTORE, '-k', form])
+    restore.described('the complete site is lost, and is restored from its backup')
+    faults = Pytest(f'site-faults-{form}', [FAULT_MATRIX, '-k', form]).in_memory().within(minutes=150)
+    faults.described('each fault on the complete site is notified once')
+    return [restore, faults]
+
+
+def site_month(form: str) -> Stage:
     month = Pytest(f'site-month-{form}', [MONTH, '-k', form, '--capture=tee-sys'])
     month.described('a healthy month on the complete site sends no notification')
-    faults = Pytest(f'site-faults-{form}', [FAULT_MATRIX, '-k', form])
-    faults.described('each fault on the complete site is notified once')
-    return [stage.needing(optimised).in_memory().within(minutes=150) for stage in (month, faults)]
+    return month.in_memory().within(minutes=150)
 
 
-def simulator_lane(optimised: Stage) -> list[Stage]:
-    promised = Stage('sim-readme', ['make', 'sim', 'SIM_FROM=1'])
-    promised.described('"make sim", as the README promises')
-    new = NewSeeds('sim-new-seeds', [f'{OPTIMISED}/tests/sim/x400sim', f'--jobs={min(CORES, 16)}'])
-    new.described('1,000 seeds of each form of the simulator, derived from the commit')
-    return [stage.needing(optimised).within(minutes=180) for stage in (promised, new)]
+def form_in_turn() -> str:
+    """Recording a release in tests/upgrade passes the turn to the next form of the complete site."""
+    releases = list(pathlib.Path('tests/upgrade').glob('[0-9]*.*/'))
+    return SITE_FORMS[len(releases) % len(SITE_FORMS)]
 
 
-def release() -> Plan:
-    plan = all_tests('release')
-    optimised = plan.stage('build-optimised')
-    old = Build('build-last-release', ['tools/build-last-release'])
-    full = {'X400D_FULL': '1'}
-
-    site = Pytest('site-stories', ['--tier=release', SITE, f'--deselect={MONTH}', f'--ignore={FAULT_MATRIX}'])
-    site.needing(optimised).within(minutes=180)
-    site.described('the complete site in all three forms: failures of hosts and links, and a restore')
-    time_lapses = [time_lapse_lane(form, optimised) for form in SITE_FORMS]
-    mixed = Pytest('mixed-versions', ['-m', 'mixed_versions', 'tests'], {**full, 'X400D_OLD': LAST_RELEASE})
-    mixed.needing(optimised, old).described('clusters with nodes of the last release; needs a quiet machine')
-    system = Pytest('bounds-system', ['--part=full-form', *SYSTEM], full)
-    system.needing(optimised).within(minutes=420)
+def bounds_lane() -> list[Stage]:
+    system = Pytest('bounds-system', ['--part=full-form', *SYSTEM], FULL).within(minutes=420)
     system.described('system tests at full size, with bounds on times and rates; needs a quiet machine')
-    cluster = Pytest('bounds-cluster', ['--part=full-form', 'tests/cluster', SITE], full)
-    cluster.needing(optimised).within(minutes=180)
+    cluster = Pytest('bounds-cluster', ['--part=full-form', 'tests/cluster', SITE], FULL).within(minutes=180)
     cluster.described('cluster tests at full size, with bounds on times and rates; needs a quiet machine')
+    return [system, cluster]
+
+
+def long_phases(optimised: Stage) -> list[Phase]:
+    promised = Stage('sim-readme', ['make', 'sim', 'SIM_FROM=1']).reading().within(minutes=180)
+    promised.described('"make sim", as the README promises')
+
+    # These tests spend most of their time waiting, so the forms run side by side.
+    forms = [[site_month(form)] if form == form_in_turn() else [site_month(form), *site_lane(form)]
+             for form in SITE_FORMS]
+    stories = Pytest('site-stories', ['--tier=release', SITE, f'--deselect={MONTH}',
+                                      f'--ignore={FAULT_MATRIX}', f'--ignore={RESTORE}'])
+    stories.within(minutes=180).described('the complete site in all three forms: failures of hosts and links')
+    for stage in promised, stories, *(stage for lane in forms for stage in lane):
+        stage.needing(optimised)
+
     analyzer = Checks('analyzer', ['sh', '-c', 'tools/setup build-clang && exec tools/lint build-clang'])
-    analyzer.within(minutes=240).described('all linters and clang\'s static analyzer, on every file')
-
-    full_forms = FullForms('full-forms').needing(optimised)  # Some tests take their cases from a program.
-    full_forms.described('lists the tests that the bounds stages must run')
-
-    portable = [fresh_debian(f'portable-{proof}', '13', proof)
+    analyzer.reading(*LINTED_TESTS).within(minutes=240)
+    analyzer.described('all linters and clang\'s static analyzer, on every file')
+    portable = [fresh_debian(f'portable-{proof}', '13', proof).reading('docs/*', '*.md', *C_TESTS)
                 for proof in ('install', 'minimal', 'rpm', 'container', 'clang')]
     # The site's stories spend most of their time waiting, and these stages spend most of theirs compiling.
     compiling = [stage.in_idle_time() for stage in (analyzer, *portable)]
 
-    lane = [old, mixed]
-    for debian in '12', '13':
-        fresh = fresh_debian(f'fresh-{debian}', debian, 'demo', 'test', 'unprivileged', 'test-root', 'swim')
-        packages = fresh_debian(f'packages-{debian}', debian,
-                                'clone', 'package', 'guide', 'gateway', 'cluster', 'upgrade')
-        lane += [fresh.within(minutes=180), packages.within(minutes=180)]
-    plan.phases.append([simulator_lane(optimised)])
-    plan.bounds = [system, cluster]
-    # The bounds come last, so that the verdict is known earlier.
-    plan.phases += [time_lapses, [[full_forms, site], compiling], [lane], [plan.bounds]]
+    # The proof "unprivileged" includes the tests of "test", and the stage "readme" has "demo" on Debian 13.
+    users, guides = ('unprivileged', 'test-root', 'swim'), ('guide', 'gateway', 'cluster')
+    debians = [
+        fresh_debian('fresh-12', '12', 'demo', *users),
+        fresh_debian('packages-12', '12', 'clone', 'package', *guides, 'upgrade')
+        .reading(*USER_DOCUMENTS, *GUIDE_TESTS, UPGRADE),
+        fresh_debian('fresh-13', '13', *users),
+        fresh_debian('guides-13', '13', 'clone', *guides).reading(*USER_DOCUMENTS, *GUIDE_TESTS)]
+    return [[[promised]], forms, [[stories], compiling], [[stage.within(minutes=180) for stage in debians]]]
+
+
+def release() -> Plan:
+    """The stages of the release check, followed by those of the long check. They share their results."""
+    plan = all_tests('release')
+    optimised = plan.stage('build-optimised')
+    plan.repeats = [plan.stage('decoders'), plan.stage('sample-browser')]  # in asan-unit and in browser
+    plan.add_lane([stage.needing(optimised) for stage in site_lane(form_in_turn())], beside='browser')
+
+    old = Build('build-last-release', ['tools/build-last-release', 'src/prog/x400d/x400d',
+                                       'src/store/postgresql/x400d-postgresql.so'])
+    mixed = Pytest('mixed-versions', ['-m=mixed_versions', 'tests'], {**FULL, 'X400D_OLD': LAST_RELEASE})
+    mixed.needing(optimised, old).described('clusters with nodes of the last release; needs a quiet machine')
+    packages = fresh_debian('packages-13', '13', 'deb', 'package', 'upgrade')
+    packages.reading(*USER_DOCUMENTS, UPGRADE).within(minutes=180)
+    seeds = NewSeeds('sim-new-seeds', [f'{OPTIMISED}/tests/sim/x400sim', f'--jobs={min(CORES, 16)}'])
+    seeds.needing(optimised).in_idle_time().within(minutes=180)
+    seeds.described('2,000 seeds of each form of the simulator, derived from the commit')
+
+    later = long_phases(optimised)
+    plan.long = [stage for phase in later for lane in phase for stage in lane]
+    plan.bounds = [stage.needing(optimised) for stage in bounds_lane()]
+
+    # Other stages run these tests too, but keep their results when a page that they do not follow changes.
+    links = Pytest('links', ['tests/system/tooling/test_docs.py']).reading('*')
+    links.described('the documents refer only to files and headings that exist')
+    long_tests = Listing('long-tests', plan.long).described('lists the tests that the long stages must run')
+    full_forms = Listing('full-forms', plan.bounds)
+    full_forms.described('lists the tests that the bounds stages must run')
+    # Even a listing needs the build, because some tests take their cases from a program.
+    plan.add_lane([stage.needing(optimised) for stage in (links, long_tests, full_forms)], beside='lint')
+
+    plan.phases += [[[old, mixed]], [[packages], [seeds]], *later, [plan.bounds]]
     return plan
+
+
+def long_check() -> Plan:
+    return dataclasses.replace(release(), is_long_check=True)
 
 
 PLANS: dict[str, Callable[[], Plan]] = {
     'quick': quick, 'package': package, 'unprivileged': unprivileged, 'ci': ci, 'all': all_tests,
-    'release': release}
+    'release': release, 'long': long_check}

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Saves the results of the release check, in a directory for each commit and a file for each stage."""
+"""Saves the results of the release check, in directories named after the digest of each stage's inputs."""
 import dataclasses
 import json
 import os
 import pathlib
+from collections.abc import Mapping
 
 from .results import Result, Verdict
 from .stages import Stage
@@ -29,16 +30,17 @@ def parse(text: str) -> Record:
 
 
 class Records:
-    def __init__(self, commit: str) -> None:
-        self.directory = DIRECTORY / commit
-        self.directory.mkdir(parents=True, exist_ok=True)
+    def __init__(self, digests: Mapping[Stage, str]) -> None:
+        self.digests = digests
+        DIRECTORY.mkdir(exist_ok=True)
 
     def path(self, stage: Stage) -> pathlib.Path:
-        return self.directory / f'{stage.name}.json'
+        return DIRECTORY / self.digests[stage] / f'{stage.name}.json'
 
     def save(self, stage: Stage, record: Record) -> None:
         rows = [[result.test, result.verdict.name, result.detail, result.stage] for result in record.results]
         temporary = self.path(stage).with_suffix('.new')
+        temporary.parent.mkdir(exist_ok=True)
         with open(temporary, 'w') as file:
             json.dump({'results': rows, 'listed_tests': record.listed_tests}, file)
             file.flush()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the stages of the release check that have not yet passed on the current commit.
+"""Runs the stages of the release check that have not yet passed on the files of the current commit.
 
 A saved result says that a stage has passed, but not that the files it wrote still exist. So whatever a
 remaining stage needs always runs again: its builds, and also the stages whose coverage counts it reads."""
@@ -8,6 +8,7 @@ import os
 import sys
 from collections.abc import Sequence
 
+from .inputs import Inputs
 from .lanes import Phase, Run
 from .plans import Plan
 from .records import DIRECTORY, Record, Records
@@ -35,7 +36,8 @@ class SavingRun(Run):
         self.unsaved_failures: list[Result] = []
 
     def results_of(self, stage: Stage) -> list[Result]:
-        self.records.forget(stage)
+        if not isinstance(stage, Build):
+            self.records.forget(stage)
         results = super().results_of(stage)
         if self.interrupted:
             return results
@@ -62,40 +64,53 @@ class ReleaseCheck:
             self.tree = Tree()
         except TreeError as error:
             sys.exit(f'run-tests: the release check needs an unmodified commit, but {error}\n{HINT}')
-        self.records = Records(self.tree.commit)
+        if any(path.startswith(f'{DIRECTORY}/') for path in self.tree.files):
+            sys.exit(f'run-tests: this commit contains {DIRECTORY}, but saved results must not be committed. '
+                     f'Remove them with: git rm -r --cached {DIRECTORY}')
+        inputs = Inputs(self.tree.files)
+        self.records = Records({stage: inputs.digest(stage) for stage in plan.tests()})
 
     def report(self, unsaved_failures: Sequence[Result] = ()) -> Standing:
         standing = Standing(self.plan, self.records)
-        bounds = standing.results_of(standing.bounds)
+        bounds = standing.results_of(self.plan.bounds)
         if bounds.by_test:
             print('\nBounds on times and rates (not part of the verdict):')
             print(*(f'    {line}' for line in bounds.report()), sep='\n')
-        required = standing.required_results()
-        required.add(unsaved_failures)
-        print('', *required.report(), standing.last_line(self.tree.commit), sep='\n')
+        decisive = standing.decisive_results()
+        decisive.add(unsaved_failures)
+        print('', *decisive.report(), standing.last_line(self.tree.commit), sep='\n')
         return standing
 
+    def exit_status(self, standing: Standing) -> int:
+        """The bounds do not count."""
+        wanted = [stage for stage in self.plan.unnamed() if stage not in self.plan.bounds]
+        return 1 if standing.remaining(wanted) or standing.verdict() == 'FAILED' else 0
+
     def show_status(self) -> int:
-        return 0 if self.report().verdict() == 'PASSED' else 1
+        return self.exit_status(self.report())
 
     def resume(self, names: Sequence[str], again: bool) -> int:
-        """Returns the exit status, which is that of the named stages, or else that of the verdict."""
-        chosen = self.plan.named(names) if names else self.plan.tests()
+        """Returns the exit status, which is that of the named stages, or else that of the whole check."""
+        chosen = self.plan.named(names) if names else self.plan.unnamed()
+        tests = [stage for stage in self.plan.tests() if stage in chosen]
         if again:
-            for stage in chosen:
+            for stage in tests:
                 self.records.forget(stage)
         remaining = Standing(self.plan, self.records).remaining(chosen)
         run = SavingRun(self.plan.phases_for(remaining), self.tree, self.records)
         if skipped := [stage.name for stage in chosen if stage not in run.good]:
-            print(f'Already passed on this commit (AGAIN=yes repeats them): {", ".join(skipped)}')
+            print(f'Already passed on the same files (AGAIN=yes repeats them): {", ".join(skipped)}')
         try:
             run.run()
         except KeyboardInterrupt:
             self.report()
             raise
         standing = self.report(run.unsaved_failures)
-        decisive = [stage for stage in self.plan.tests() if stage in chosen] if names else standing.required
-        return 1 if run.unsaved_failures or standing.remaining(decisive) or standing.missing_tests() else 0
+        if run.unsaved_failures:
+            return 1
+        if names:
+            return 1 if standing.remaining(tests) or standing.missing_tests() else 0
+        return self.exit_status(standing)
 
     def run(self, names: Sequence[str], again: bool) -> int:
         refuse_test_variables()

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A stage is one command that builds or tests. Each kind knows how to read its progress and its results."""
+import fnmatch
+import functools
 import json
 import os
 import pathlib
@@ -25,10 +27,19 @@ DEFAULT_DEADLINE_MINUTES = 90
 SUPERVISE = pathlib.Path(__file__).resolve().parents[1] / 'supervise'
 # Debian's pytest-3 runs on Debian's Python, whichever Python comes first in PATH.
 PYTEST = [shutil.which('pytest-3') or 'pytest', '-p', 'no:cacheprovider', '--rootdir=.']
-COLLECT = [*PYTEST, '--collect-only', '--quiet', '--disable-warnings', 'tests']
+COLLECT = [*PYTEST, '--collect-only', '--quiet', '--disable-warnings']
 # gcc runs briefly, thousands of times, and spends a tenth of that time on growing its heap.
 COMPILER_TUNING = {'GLIBC_TUNABLES': ':'.join(
     f'glibc.malloc.{setting}' for setting in ('hugetlb=1', 'tcache_count=4000', 'top_pad=4194304'))}
+# The files that only some stages read (see inputs.py). In these patterns, * also matches a slash.
+C_TESTS = ('tests/unit/*/test_*.c',)
+PYTHON_TESTS = ('tests/*/test_*.py',)
+WEB_TESTS = ('web/test/*.test.ts', 'web/test/harness/*')
+MANUAL = ('docs/guide/*', 'docs/reference/*', 'docs/images/*')  # The web console shows it as its help.
+
+
+def matches(path: str, patterns: Sequence[str]) -> bool:
+    return any(fnmatch.fnmatchcase(path, pattern) for pattern in patterns)
 
 
 def has_room_in_memory() -> bool:
@@ -60,6 +71,7 @@ class Stage:
         self.log = LOGS / (re.sub(r'\W+', '-', name.lower()).strip('-') + '.log')
         self.description = ''
         self.needed: list[Stage] = []
+        self.read_patterns: Sequence[str] = ['*']
         self.deadline_minutes: float = DEFAULT_DEADLINE_MINUTES
         self.processor_seconds = 0.0
         self.scratch_parent: str | None = None
@@ -72,6 +84,17 @@ class Stage:
     def needing(self, *builds: 'Stage') -> 'Stage':
         self.needed += builds
         return self
+
+    def reading(self, *patterns: str) -> 'Stage':
+        """Names the tests and documents that the stage reads. By default, it is assumed to read all."""
+        self.read_patterns = patterns
+        return self
+
+    def reads(self, path: str) -> bool:
+        """A stage that evaluates the output of other tests also depends on whatever these read."""
+        if matches(path, self.read_patterns):
+            return True
+        return any(needed.reads(path) for needed in self.needed if not isinstance(needed, Build))
 
     def within(self, minutes: float) -> 'Stage':
         self.deadline_minutes = minutes
@@ -147,11 +170,12 @@ class Stage:
 
 class NewSeeds(Stage):
     """Runs the simulator with seeds that are new for each commit, but the same when the stage is repeated."""
-    RUNS = 1000
+    RUNS = 2000  # as in "make sim"
     FIRST_SEED = 2_000_000  # above all fixed seeds
 
     def __init__(self, name: str, command: Sequence[str]) -> None:
         super().__init__(name, command, {'X400_STRICT_BER': '1', 'X400_STRICT_READS': '1'})
+        self.reading()
 
     def commands(self) -> Iterator[list[str]]:
         first = self.FIRST_SEED + int(tree.head()[:6], 16) * self.RUNS
@@ -199,6 +223,7 @@ class Meson(Stage):
         super().__init__(name, [*prefix, 'meson', 'test', '-C', build, '--no-rebuild'])
         self.command += ['--logbase', self.log.stem]
         self.build, self.selects = pathlib.Path(build), selects
+        self.reading(*C_TESTS)
 
     def commands(self) -> Iterator[list[str]]:
         names = [test.name for test in catalogue.meson_tests(str(self.build)) if self.selects(test)]
@@ -235,6 +260,10 @@ class Meson(Stage):
             yield Result(name, verdict, said.strip() if verdict == Verdict.SKIPPED else '')
 
 
+def has_marker(file: str, marker: str) -> bool:
+    return f'mark.{marker}'.encode() in pathlib.Path(file).read_bytes()
+
+
 class Pytest(Stage):
     PROGRESS = re.compile(r'\[ *(\d+)%\]')
     NOTE = re.compile(r'^supervise: .*|^test_\w+(?:\[.*\])?: .*|\bRetryWarning: .*', re.M)
@@ -245,6 +274,30 @@ class Pytest(Stage):
         self.report = self.log.with_suffix('.xml')
         self.command += ['-v', '--tb=short', f'--junitxml={self.report}',
                          '-o', 'junit_logging=out-err', '-o', 'junit_log_passing_tests=false']
+        self.arguments = arguments
+        self.reading(*MANUAL)
+
+    def values_of(self, option: str) -> list[str]:
+        """Only for options that are written as one word, such as --tier=ci or -m=threads."""
+        return [word.partition('=')[2] for word in self.arguments if word.startswith(f'{option}=')]
+
+    @functools.cached_property
+    def test_files(self) -> set[str]:
+        """The files from which the stage can take a test. Keywords and excluded markers are ignored."""
+        def below(places: Sequence[str]) -> set[str]:
+            paths = [pathlib.Path(place.partition('::')[0]) for place in places]
+            return {str(file) for path in paths for file in (path, *path.rglob('test_*.py'))}
+
+        places = [word for word in self.arguments if word.startswith('tests')]
+        files = below(places or ['tests']) - below(self.values_of('--ignore'))
+        if tiers := self.values_of('--tier'):
+            files &= {file for tier in tiers for file in Tiers().pytest_files(tier)}
+        for marker in self.values_of('-m'):
+            files = {file for file in files if file.endswith('.py') and has_marker(file, marker)}
+        return files
+
+    def reads(self, path: str) -> bool:
+        return path in self.test_files or super().reads(path)
 
     def commands(self) -> Iterator[list[str]]:
         yield [*self.command, f'--basetemp={self.scratch}/t']  # the path of a socket must be short
@@ -275,6 +328,7 @@ class Page(Stage):
     def __init__(self, name: str, files: list[str]) -> None:
         super().__init__(name, ['web/test/run', *files], {'REPORTER': 'tap'})
         self.is_sample = files != catalogue.web_tests()
+        self.reading(*WEB_TESTS, *MANUAL)
 
     def read(self) -> Iterator[Result]:
         said, file, titles = self.said(), '', []
@@ -297,11 +351,16 @@ def collected_tests(output: str) -> list[str]:
     return re.findall(r'^tests/\S+\.py::.*', output, re.M)
 
 
-class FullForms(Stage):
-    """Lists the tests of the bounds stages, so that the verdict of the release check need not await them."""
+class Listing(Stage):
+    """Lists the tests that some stages would run, so that the release check need not await these stages."""
 
-    def __init__(self, name: str) -> None:
-        super().__init__(name, [*COLLECT, '--part=full-form'])
+    def __init__(self, name: str, stages: Sequence[Stage]) -> None:
+        super().__init__(name, COLLECT)
+        self.stages = [stage for stage in stages if isinstance(stage, Pytest)]
+
+    def commands(self) -> Iterator[list[str]]:
+        for stage in self.stages:
+            yield [*self.command, *stage.arguments]
 
     def listed_tests(self) -> list[str]:
         return collected_tests(self.said())
@@ -311,7 +370,7 @@ class Inventory(Stage):
     """Lists all tests in the tree, and checks them against tests/tiers.txt."""
 
     def __init__(self, name: str, build: str, expected_tiers: Sequence[str]) -> None:
-        super().__init__(name, COLLECT)
+        super().__init__(name, [*COLLECT, 'tests'])
         self.build, self.expected_tiers, self.tiers = build, expected_tiers, Tiers()
 
     def tests(self) -> dict[str, str]:

@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Derives the state and the verdict of the release check from the saved results of one commit."""
+"""Derives the state and the verdict of the release check from the saved results that apply to a commit."""
 from collections.abc import Sequence
 
 from .plans import Plan
 from .records import Records
 from .results import Results, Verdict, read_allowed_skips
-from .stages import FullForms, Inventory, Stage
+from .stages import Inventory, Listing, Stage
 
 
 class Standing:
     def __init__(self, plan: Plan, records: Records) -> None:
-        self.bounds = plan.bounds
-        self.required = [stage for stage in plan.tests() if stage not in plan.bounds]
+        self.plan = plan
+        self.required = plan.required()
         self.saved = {stage: record for stage in plan.tests() if (record := records.load(stage))}
         self.allowed_skips = read_allowed_skips()
 
@@ -27,26 +27,26 @@ class Standing:
     def remaining(self, stages: Sequence[Stage]) -> list[Stage]:
         return [stage for stage in stages if not self.has_passed(stage)]
 
-    def listed_by(self, kind: type[Stage]) -> set[str]:
-        return {test for stage, record in self.saved.items() if isinstance(stage, kind)
-                for test in record.listed_tests}
-
     def missing_tests(self) -> list[str]:
         """The tests that no stage has run, and that no remaining stage could still run."""
         if self.remaining(self.required):
             return []
-        expected = self.listed_by(Inventory)
-        if self.remaining(self.bounds):
-            expected -= self.listed_by(FullForms)
-        return self.results_of(self.required + self.bounds).missing(expected)
+        expected, postponed = set(), set()
+        for stage, record in self.saved.items():
+            if isinstance(stage, Inventory):
+                expected.update(record.listed_tests)
+            elif isinstance(stage, Listing) and self.remaining(stage.stages):
+                postponed.update(record.listed_tests)
+        return self.results_of(self.plan.tests()).missing(expected - postponed)
 
-    def required_results(self) -> Results:
-        results = self.results_of(self.required)
+    def decisive_results(self) -> Results:
+        """A long stage need not run, but once it has failed, the commit has a known fault."""
+        results = self.results_of([stage for stage in self.plan.tests() if stage not in self.plan.bounds])
         results.fail_missing(self.missing_tests())
         return results
 
     def verdict(self) -> str:
-        if self.required_results().having(Verdict.FAILED):
+        if self.decisive_results().having(Verdict.FAILED):
             return 'FAILED'
         return 'INCOMPLETE' if self.remaining(self.required) else 'PASSED'
 
@@ -58,4 +58,5 @@ class Standing:
 
     def last_line(self, commit: str) -> str:
         return (f'Release check of {commit[:9]}: {self.verdict()}. Stages {self.progress(self.required)}. '
-                f'Bounds (not part of the verdict) {self.progress(self.bounds)}.')
+                f'Long stages {self.progress(self.plan.long)}. '
+                f'Bounds (not part of the verdict) {self.progress(self.plan.bounds)}.')

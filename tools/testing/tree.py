@@ -30,6 +30,12 @@ def head() -> str:
     return git('rev-parse', '--verify', 'HEAD').strip()
 
 
+def contents(commit: str) -> dict[str, str]:
+    """Maps the path of each file to its mode and the hash of its content."""
+    entries = (entry.partition('\t') for entry in git('ls-tree', '-r', '-z', commit).split('\0') if entry)
+    return {path: content for content, _, path in entries}
+
+
 def modification_times() -> dict[str, int]:
     return {path: os.lstat(path).st_mtime_ns
             for path in git('ls-files', '-z').split('\0') if os.path.lexists(path)}
@@ -40,6 +46,7 @@ class Tree:
 
     def __init__(self) -> None:
         self.commit = head()
+        self.files = contents(self.commit)
         self.times = modification_times()
         self.check_unchanged()
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The release check continues where it stopped, and saves a pass only for a stage that passed on the commit.
+"""The release check continues where it stopped, and saves a pass only for a stage that passed on its files.
 
 The tests run the real tools/run-tests with the plan of small_plan.py, in a temporary git repository."""
 import contextlib
@@ -18,20 +18,29 @@ pytestmark = pytest.mark.needs('git')
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
-REQUIRED = ['tiers', 'full-forms', 'unit', 'system', 'asan', 'coverage', 'lint']
-EVERYTHING = ['build', 'tiers', 'full-forms', 'unit', 'system', 'reset', 'asan', 'coverage', 'lint', 'bounds']
+LISTINGS = ['tiers', 'long-tests', 'full-forms']
+REQUIRED = [*LISTINGS, 'unit', 'system', 'asan', 'coverage', 'lint']
+EVERYTHING = ['build', *LISTINGS, 'unit', 'system', 'reset', 'asan', 'coverage', 'lint']
+BEFORE_SYSTEM, FROM_SYSTEM = EVERYTHING[:5], EVERYTHING[5:]
 FILES = {
     '.gitignore': '/build*/\n', 'source.c': 'int a;\n', 'tests/tiers.txt': 'quick tests/*\n',
     'tests/skips.tsv': '*\tneeds IPv6\tSome machines have none.\n', 'meson/compile_commands.json': '[]',
-    'meson/meson-info/intro-targets.json': '[]', 'meson/meson-info/intro-tests.json': '[]'}
+    'meson/meson-info/intro-targets.json': '[]', 'meson/meson-info/intro-tests.json': '[]',
+    'tests/unit/test_unit.py': 'from other.test_imported import case\n',
+    'tests/other/test_imported.py': 'from . import test_indirect\n',
+    'tests/other/test_indirect.py': 'PAGE = ROOT / "docs/named.md"\n',
+    'tests/system/test_system.py': '', 'tests/asan/test_asan.py': '', 'tests/system/helper.py': '',
+    'docs/lint.md': '', 'docs/named.md': '', 'docs/unread.md': ''}
 SCRIPTS = {
     'build': 'true',
-    'tiers': 'printf "tests/a.py::%s\\n" unit system asan coverage lint bounds',
+    'tiers': 'printf "tests/a.py::%s\\n" unit system asan coverage lint month bounds',
+    'long-tests': 'echo tests/a.py::month',
     'full-forms': 'echo tests/a.py::bounds',
     'reset': ': >../control/counts',
     'asan': 'echo counted >>../control/counts; echo PASSED asan',
     'coverage': 'grep -q counted ../control/counts && echo PASSED coverage',
-    **{name: f'echo PASSED {name}' for name in ('unit', 'system', 'lint', 'bounds')}}
+    **{name: f'echo PASSED {name}' for name in ('unit', 'system', 'lint', 'month', 'bounds')},
+    'sample': 'echo PASSED unit'}
 # A stage that reports a pass and then hangs with a daemon. On Ctrl-C it cleans up, and exits with status 0.
 HANGING = f'''echo PASSED system
 setsid sleep {HANGS} & daemon=$!
@@ -80,7 +89,11 @@ class Repository:
             self.script(stage, text)
 
     def saved(self, stage):
-        return self.tree / 'build-results' / self.shell('git rev-parse HEAD') / f'{stage}.json'
+        [path] = self.tree.glob(f'build-results/*/{stage}.json')
+        return path
+
+    def commit(self, change):
+        self.shell(f'{change} && git add . && {GIT} commit -q --allow-empty -m next')
 
     @contextlib.contextmanager
     def started(self, *arguments):
@@ -122,20 +135,67 @@ def repository(tmp_path):
     return Repository(tmp_path)
 
 
-def test_a_passed_check_is_not_repeated_until_the_commit_changes(repository):
+def test_a_passed_check_is_not_repeated_until_the_product_changes(repository):
     first = repository.check()
     assert (first.status, first.ran) == (0, EVERYTHING), first.output
     assert first.output.splitlines()[-2:] == [
-        '7 passed, 0 failed',
+        '8 passed, 0 failed',
         f'Release check of {repository.shell("git rev-parse HEAD")[:9]}: PASSED. '
         f'Stages passed: {", ".join(REQUIRED)}; remaining: none. '
-        'Bounds (not part of the verdict) passed: bounds; remaining: none.']
+        'Long stages passed: none; remaining: month. '
+        'Bounds (not part of the verdict) passed: none; remaining: bounds.']
     for arguments in [], ['status']:
         second = repository.check(*arguments)
         assert (second.status, second.ran, second.last_line) == (0, [], first.last_line)
-    repository.shell(EMPTY_COMMIT)
+    repository.commit('echo >>source.c')
     assert repository.check('status').status == 1
     assert repository.check().ran == EVERYTHING
+
+
+@pytest.mark.parametrize('change, repeated', [
+    ('true', []),
+    ('echo >>docs/unread.md', LISTINGS),
+    ('echo >>docs/lint.md', [*LISTINGS, 'lint']),
+    ('echo >>tests/system/test_system.py', [*LISTINGS, 'system']),
+    ('touch tests/system/test_new.py', [*LISTINGS, 'system']),
+    ('git rm -q tests/system/test_system.py', [*LISTINGS, 'system']),
+    ('echo >>tests/other/test_indirect.py', [*LISTINGS, 'unit']),
+    ('echo >>docs/named.md', [*LISTINGS, 'unit']),
+    ('echo >>tests/asan/test_asan.py', [*LISTINGS, 'asan', 'coverage']),
+    ('echo >>tests/system/helper.py', REQUIRED),
+    ('chmod +x source.c', REQUIRED),
+    ('touch unknown-kind', REQUIRED)])
+def test_a_change_discards_only_the_results_that_depend_on_it(repository, change, repeated):
+    assert repository.check().status == 0
+    repository.commit(change)
+    resumed = repository.check()
+    assert (resumed.status, [stage for stage in resumed.ran if stage in REQUIRED]) == (0, repeated)
+
+
+def test_committed_results_are_refused(repository):
+    assert repository.check('lint').status == 0
+    repository.commit('git add -f build-results/*/lint.json')
+    refused = repository.check()
+    assert (refused.status, refused.ran) == (1, []) and 'must not be committed' in refused.output
+
+
+def test_the_long_check_runs_the_rest_and_shares_the_results(repository):
+    assert repository.run('long', 'status').status == 1
+    long = repository.run('long')
+    assert (long.status, long.ran) == (0, ['build', 'month', 'bounds']) and 'INCOMPLETE' in long.last_line
+    done = repository.check()
+    assert (done.status, done.ran) == (0, EVERYTHING) and 'Long stages passed: month;' in done.last_line
+    assert repository.check('sample').ran == ['sample']
+
+
+def test_a_failed_long_stage_fails_the_verdict_until_it_passes(repository):
+    assert repository.check().status == 0
+    repository.script('month', 'echo FAILED month')
+    assert repository.run('long').status == 1
+    failed = repository.check()
+    assert (failed.status, failed.ran) == (1, []) and ': FAILED.' in failed.last_line
+    repository.repair()
+    assert ': PASSED.' in repository.run('long').last_line
 
 
 def test_ctrl_c_is_not_a_pass_and_the_check_continues_there(repository):
@@ -145,12 +205,12 @@ def test_ctrl_c_is_not_a_pass_and_the_check_continues_there(repository):
         os.killpg(runner.pid, signal.SIGINT)
         interrupted = repository.outcome(runner)
     assert interrupted.status == 130
-    assert ('INCOMPLETE. Stages passed: tiers, full-forms, unit; remaining: system, asan, coverage, lint.'
-            in interrupted.last_line)
-    assert list(repository.durations()) == EVERYTHING[:4]
+    assert 'INCOMPLETE.' in interrupted.last_line
+    assert 'full-forms, unit; remaining: system, asan, coverage, lint.' in interrupted.last_line
+    assert list(repository.durations()) == BEFORE_SYSTEM
     repository.repair()
     resumed = repository.check()
-    assert (resumed.status, resumed.ran) == (0, ['build', *EVERYTHING[4:]])
+    assert (resumed.status, resumed.ran) == (0, ['build', *FROM_SYSTEM])
 
 
 @pytest.mark.parametrize('ending', [signal.SIGKILL, signal.SIGTERM], ids=['SIGKILL', 'SIGTERM'])
@@ -163,7 +223,7 @@ def test_a_killed_check_leaves_no_process_and_continues_there(repository, ending
     wait_for(lambda: not daemon.exists(), 'the end of the daemon')
     repository.repair()
     resumed = repository.check()
-    assert (resumed.status, resumed.ran) == (0, ['build', *EVERYTHING[4:]])
+    assert (resumed.status, resumed.ran) == (0, ['build', *FROM_SYSTEM])
 
 
 def test_a_stage_is_killed_at_its_deadline_and_the_others_run(repository):
@@ -180,8 +240,8 @@ def test_separate_runs_add_up_and_build_only_what_they_need(repository):
     lint = repository.check('lint')
     assert (lint.status, lint.ran) == (0, ['lint']) and 'INCOMPLETE. Stages passed: lint;' in lint.last_line
     assert repository.check('unit', 'system', 'lint').ran == ['build', 'unit', 'system']
-    last = repository.check('tiers', 'full-forms', 'coverage', 'unit')
-    assert (last.status, last.ran) == (0, ['tiers', 'full-forms', 'reset', 'asan', 'coverage'])
+    last = repository.check(*LISTINGS, 'coverage', 'unit')
+    assert (last.status, last.ran) == (0, [*LISTINGS, 'reset', 'asan', 'coverage'])
     assert ': PASSED.' in last.last_line and last.last_line.endswith('passed: none; remaining: bounds.')
 
 
@@ -220,13 +280,17 @@ def test_a_test_that_none_of_the_runs_has_run_fails_the_check(repository):
     assert repository.check(*REQUIRED[:-1]).status == 0
     last = repository.check('lint')
     assert last.status == 1 and ': FAILED.' in last.last_line
-    assert 'FAILED tests/a.py::forgotten (no stage ran it)\n7 passed, 1 failed' in last.output
+    assert 'FAILED tests/a.py::forgotten (no stage ran it)\n8 passed, 1 failed' in last.output
+    unsaved = repository.run('--no-save', 'release')
+    assert (unsaved.status, unsaved.last_line) == (1, '8 passed, 1 failed')
 
 
-def test_a_full_form_that_the_bounds_have_omitted_fails_the_check(repository):
-    repository.script('bounds', 'echo PASSED another')
-    done = repository.check()
-    assert done.status == 1 and 'FAILED tests/a.py::bounds (no stage ran it)' in done.output
+@pytest.mark.parametrize('stage', ['month', 'bounds'])
+def test_a_listed_test_that_its_long_stage_has_omitted_fails_the_check(repository, stage):
+    repository.script(stage, 'echo PASSED another')
+    assert repository.check().status == 0
+    done = repository.run('long')
+    assert done.status == 1 and f'FAILED tests/a.py::{stage} (no stage ran it)' in done.output
 
 
 @pytest.mark.parametrize('lack, status, repeated', [('IPv6', 0, []), ('root', 1, ['lint'])])
@@ -240,10 +304,11 @@ def test_a_stage_with_an_unlisted_skip_remains(repository, lack, status, repeate
 
 def test_failed_bounds_are_reported_but_do_not_change_the_verdict(repository):
     repository.script('bounds', 'echo PASSED bounds; echo FAILED system too slow')
-    done = repository.check()
+    repository.check()
+    done = repository.run('long')
     assert done.status == 0 and ': PASSED.' in done.last_line
     assert done.last_line.endswith('passed: none; remaining: bounds (failed).')
-    assert '    FAILED tests/a.py::system (bounds)\n    1 passed, 1 failed\n\n7 passed, 0' in done.output
+    assert '    FAILED tests/a.py::system (bounds)\n    1 passed, 1 failed\n\n9 passed, 0' in done.output
     named = repository.check('bounds')
     assert (named.status, named.ran) == (1, ['build', 'bounds'])
 
@@ -335,6 +400,36 @@ def test_the_real_plan_ends_with_the_bounds_and_has_one_file_for_each_stage():
     assert [stage.name for stage in plan.bounds] == names[-2:] == ['bounds-system', 'bounds-cluster']
 
 
+def test_the_forms_of_the_site_take_turns_and_the_long_check_has_the_others(tmp_path, monkeypatch):
+    def site_stages(stages):
+        return [stage.name for stage in stages if stage.name.startswith(('site-faults', 'site-restore'))]
+
+    monkeypatch.chdir(tmp_path)
+    turns = []
+    for release in '0.1.0', '0.1.1', '0.2.0':
+        (tmp_path / 'tests/upgrade' / release).mkdir(parents=True)
+        plan = plans.release()
+        turn = site_stages(plan.required())
+        assert len(turn) == 2 and len({*turn, *site_stages(plan.long)}) == 6
+        turns += turn
+    assert len(set(turns)) == 6
+
+
+@pytest.mark.parametrize('stage, read, unread', [
+    ('system-basic', 'tests/system/test_exchange.py', 'tests/cluster/test_patroni.py'),
+    ('system-slow', 'tests/system/test_slow_links.py', 'tests/system/test_exchange.py'),
+    ('site-stories', 'tests/complete_site/test_pacemaker.py', 'tests/complete_site/test_restore.py'),
+    ('site-month-pacemaker', 'tests/complete_site/test_healthy_month.py', 'tests/system/test_exchange.py'),
+    ('cluster-far', 'docs/guide/cluster.md', 'docs/internals/other.md'),
+    ('asan-coverage', 'tests/system/test_hostile.py', 'web/test/browser/now.test.ts'),
+    ('tsan-system', 'tests/system/swim/test_swim_order.py', 'tests/cluster/test_patroni.py'),
+    ('packages-13', 'tests/complete_site/test_upgrade.py', 'OTHER.md')])
+def test_the_real_stages_read_their_own_tests_and_documents(monkeypatch, stage, read, unread):
+    monkeypatch.chdir(ROOT)
+    stage = plans.release().stage(stage)
+    assert stage.reads(read) and not stage.reads(unread)
+
+
 def test_each_commit_meets_new_simulator_seeds(monkeypatch):
     def first_seeds(commit):
         monkeypatch.setattr('testing.tree.head', lambda: commit)
@@ -342,4 +437,4 @@ def test_each_commit_meets_new_simulator_seeds(monkeypatch):
         return [int(command[-2].removeprefix('--from=')) for command in commands]
 
     assert first_seeds('000000aa') == [2_000_000] * 3
-    assert first_seeds('000001aa') == [2_001_000] * 3
+    assert first_seeds('000001aa') == [2_002_000] * 3
