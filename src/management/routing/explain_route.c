@@ -2,7 +2,6 @@
 /* Implements /v1/route, which explains how a message to an address would be routed, including every
  * candidate connector and every redirection. No message is sent. */
 #include "base/error.h"
-#include "conf/directory/index/parties.h"
 #include "conf/directory/rules/rules.h"
 #include "ipm/types/ats.h"
 #include "management/common/forecast_text.h"
@@ -119,7 +118,8 @@ static json_t *answer_json(struct mta *mta, const char *address, const struct or
                                             [MTA_OBSTACLE_LOOP] = "circle",
                                             [MTA_OBSTACLE_EMPTY_LIST] = "empty-list",
                                             [MTA_OBSTACLE_RELAY] = "relay-denied",
-                                            [MTA_OBSTACLE_SIZE] = "restricted"};
+                                            [MTA_OBSTACLE_SIZE] = "restricted",
+                                            [MTA_OBSTACLE_OTHER] = NULL};
     const struct mta_route_explained *e = &f->route;
     const char *local = e->list ? e->list : e->mailbox;
     const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
@@ -182,25 +182,6 @@ static void add_edition(const struct route_request *q, json_t *json)
         json_object_set_new(json, "edition", edition ? json_string(edition->dn) : json_null());
 }
 
-static int add_originator_check(const struct route_request *q, json_t *json)
-{
-    const struct directory *directory = mta_directory(q->lookups.mta);
-    const struct mta_route_question *question = &q->question;
-    const struct conf_object *source =
-        question->from ? directory_find(directory, question->from) : NULL;
-    struct conf_sender memory = {.key = NULL};
-    int found;
-
-    if (!source || !question->sent_as || !conf_count(source, "originators"))
-        return X4_OK;
-    found = conf_has_sender(directory, source, "originators",
-                            &question->sent_as->originator.address, &memory);
-    conf_sender_free(&memory);
-    if (found == 0)
-        json_object_set_new(json, "originator-refused", json_true());
-    return found < 0 ? found : X4_OK;
-}
-
 /* *out stays NULL if the store must be read first. */
 static int try_answer(struct route_request *q, struct arena *arena, json_t **out)
 {
@@ -217,9 +198,11 @@ static int try_answer(struct route_request *q, struct arena *arena, json_t **out
     add_edition(q, *out);
     if (!followed.route.no_route && followed.route.chosen >= 0)
         json_object_set_new(*out, "sending", json_boolean(followed.route.is_sending));
+    if (followed.is_originator_refused)
+        json_object_set_new(*out, "originator-refused", json_true());
     if (q->wants_forecast)
         json_object_set_new(*out, "forecast", forecast_json(mta_directory(mta), &forecast, arena));
-    return *out ? add_originator_check(q, *out) : X4_ENOMEM;
+    return *out ? X4_OK : X4_ENOMEM;
 }
 
 static void answer(void *route_request, int error)

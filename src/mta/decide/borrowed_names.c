@@ -152,7 +152,7 @@ bool mta_names_admit(struct mta_work *w)
     owner = record_if_spoofed(w, connector, 0);
     if (!owner)
         return true;
-    is_rejected = conf_count(connector, "originators") > 0;
+    is_rejected = mta_connector_refuses_spoofing(connector);
     /* A history can be forged, so it must not bypass the connector's originators attribute. */
     if (!is_rejected && !has_local_originator(w) && history_shows_forwarding(w, connector))
         return true;

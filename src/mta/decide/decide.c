@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Processes an accepted object: the tests of R2.1 in their order, then a decision for each
- * recipient that this MTA is responsible for. */
+ * recipient that this MTA is responsible for. Put a new test into routing/admission.c, so that
+ * route queries and previews apply it too. */
 #include "mta/decide/redirect.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
@@ -12,67 +13,44 @@
 #include "mta/decide/trace_loop.h"
 #include "mta/dedup/dedup.h"
 #include "mta/report/report.h"
+#include "mta/routing/admission.h"
 #include "mta/routing/hidden_loops.h"
+#include "mta/routing/name_owner.h"
 #include "mta/routing/routing.h"
-
-struct mta_refusal {
-    int64_t reason, diagnostic;
-    const char *text;
-};
 
 static size_t recipient_count(const struct mta_work *w)
 {
     return mta_work_envelope(w)->recipients.count;
 }
 
-/* ---- tests of the whole object; each says whether it ends here ------------------------------- */
-
-/* Time of arrival; for an object released from quarantine, the time of release. */
-static int64_t came_at(const struct mta_work *w)
+/* Returns true if a test has failed, and logs the extension that was the cause. */
+static bool is_refused(struct mta_work *w, const struct mta_refusal *r, const char *function)
 {
-    return w->next_history.released_ms.present ? w->next_history.released_ms.value : w->arrival_ms;
-}
-
-static bool is_expired(const struct mta_work *w, struct mta_refusal *r)
-{
-    int64_t latest = mts_latest_delivery_time(mta_work_envelope(w), w->arrival_ms);
-    int64_t deferred = mts_deferred_until(mta_work_envelope(w), w->arrival_ms);
-
-    if (latest == MTS_NO_TIME)
-        return false;
-    if (deferred != MTS_NO_TIME && deferred > latest) { /* R2.9e */
-        *r = (struct mta_refusal){MTS_DEFERRED_DELIVERY_NOT_PERFORMED, MTS_MAXIMUM_TIME_EXPIRED,
-                                  "deferred delivery time is after latest delivery time"};
-        return true;
-    }
-    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_MAXIMUM_TIME_EXPIRED,
-                              "latest delivery time had passed on arrival"};
-    return latest <= came_at(w);
-}
-
-/* Is one of these extensions critical and not supported? */
-static bool demands_too_much(struct mta_work *w, const struct ber_list *extensions,
-                             enum mts_role role)
-{
-    const struct mts_extension *ext = mts_critical_unsupported(extensions, role);
     struct buf name;
 
-    if (!ext)
-        return false;
+    if (!r->unsupported)
+        return r->text != NULL;
     buf_init(&name, LIMIT_EVENT_TEXT);
-    mts_extension_print_id(ext, &name);
+    mts_extension_print_id(r->unsupported, &name);
     MTA_WORK_EVENT(w, EVENT_CRITICAL_UNSUPPORTED, EV_STR("mts-id", w->mts_id),
-                   EV_SLICE("extension", buf_view(&name)),
-                   EV_STR("function", role == MTS_ROLE_DELIVERY ? "delivery" : "transfer"));
+                   EV_SLICE("extension", buf_view(&name)), EV_STR("function", function));
     buf_free(&name);
     return true;
 }
 
-static bool is_critical(struct mta_work *w, struct mta_refusal *r)
+/* ---- tests of the whole object; each says whether it ends here ------------------------------- */
+
+static struct mta_tested_message tested_message(const struct mta_work *w)
 {
-    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
-                              "an extension critical for transfer is not supported"};
-    return demands_too_much(w, &mta_work_envelope(w)->extensions, MTS_ROLE_RELAY);
+    const bool is_released = w->next_history.released_ms.present;
+
+    return (struct mta_tested_message){.settings = w->mta->settings,
+                                       .envelope = mta_work_envelope(w),
+                                       .content_len = mta_work_length(w),
+                                       .arrival_ms = w->arrival_ms,
+                                       .decided_ms = is_released ? w->next_history.released_ms.value
+                                                                 : w->arrival_ms,
+                                       .is_copy = w->next_history.is_courtesy_copy};
 }
 
 static bool is_looping(struct mta_work *w, struct mta_refusal *r)
@@ -87,30 +65,13 @@ static bool is_looping(struct mta_work *w, struct mta_refusal *r)
     return loop != MTS_LOOP_NONE && !w->decide.excused;
 }
 
-static bool is_too_long(const struct mta_work *w, struct mta_refusal *r)
+static bool is_inadmissible(struct mta_work *w, const struct mta_tested_message *message,
+                            struct mta_refusal *r)
 {
-    uint64_t limit = w->mta->settings->size_limit;
-
-    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG,
-                              "the content exceeds the size limit of this MTA"};
-    /* The original has been accepted, perhaps before the limit was lowered, so it is still sent. */
-    if (w->next_history.is_courtesy_copy)
-        return false;
-    return limit && mta_work_length(w) > limit;
-}
-
-/* The decoder lets a peer exceed bounds, but no MTA behind us need take what we would relay. */
-static bool has_too_many(const struct mta_work *w, struct mta_refusal *r)
-{
-    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_TOO_MANY_RECIPIENTS,
-                              "the message has more recipients than X.411 allows"};
-    return recipient_count(w) > LIMIT_RECIPIENTS;
-}
-
-static bool has_foreign_originator(struct mta_work *w, struct mta_refusal *r)
-{
-    *r = (struct mta_refusal){MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC,
-                              "the sending MTA is not allowed to use this originator address"};
+    *r = mta_test_limits(message);
+    if (r->text)
+        return true;
+    *r = (struct mta_refusal){MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC, MTA_ORIGINATOR_REFUSED};
     return !mta_names_admit(w);
 }
 
@@ -166,14 +127,6 @@ static void spare(struct mta_work *w, uint32_t i, const char *dn)
         mta_report_add_delivery(w, i, MTS_USER_PRIVATE);
 }
 
-/* Has the originator requested an explicit conversion that is still due? A relay may leave it to
- * the next MTA, but the delivering MTA cannot (R3.6). */
-static bool lacks_conversion(const struct mta_work *w, uint32_t i)
-{
-    return mta_work_fields(w, i)->explicit_conversion.present &&
-           !mts_converted_eits(&mta_work_envelope(w)->trace);
-}
-
 /* Returns true if the mailbox has got the message now. If it cannot take the message, *v says why.
  * If it has had it before, *v is left alone. */
 static bool try_delivery(struct mta_work *w, uint32_t i, const struct conf_object *mailbox,
@@ -182,19 +135,10 @@ static bool try_delivery(struct mta_work *w, uint32_t i, const struct conf_objec
     const struct mta_local *local = &w->mta->local;
     const char *dn = mailbox->dn;
     const struct mta_delivery d = mta_work_delivery(w, i);
+    const struct mta_refusal r = mta_test_delivery(mta_work_abridged(w), mta_work_fields(w, i));
 
-    if (demands_too_much(w, &mta_work_abridged(w)->extensions, MTS_ROLE_DELIVERY) ||
-        demands_too_much(w, &mta_work_fields(w, i)->extensions, MTS_ROLE_DELIVERY)) {
-        *v = (struct mta_verdict){.reason = MTS_UNABLE_TO_TRANSFER,
-                                  .diagnostic = MTS_UNSUPPORTED_CRITICAL_FUNCTION,
-                                  .text = "an extension critical for delivery is not supported"};
-        return false;
-    }
-    if (lacks_conversion(w, i)) {
-        *v = (struct mta_verdict){
-            .reason = MTS_CONVERSION_NOT_PERFORMED,
-            .diagnostic = MTS_CONVERSION_IMPRACTICAL,
-            .text = "explicit conversion was requested, but this MTA does not support it"};
+    if (is_refused(w, &r, "delivery")) {
+        *v = (struct mta_verdict){.reason = r.reason, .diagnostic = r.diagnostic, .text = r.text};
         return false;
     }
     if (!mta_dedup_may_deliver(w, i))
@@ -368,6 +312,7 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     const struct mts_recipient *r = mta_work_fields(w, i);
     const struct conf_object *mailbox;
     struct mta_destination destination;
+    struct mta_refusal refusal;
     struct mta_route choice;
 
     if (r->unread) {
@@ -389,9 +334,9 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
             to_mailbox(w, i, mailbox);
         return;
     }
-    if (demands_too_much(w, &r->extensions, MTS_ROLE_RELAY)) {
-        mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
-                           "a recipient's extension critical for transfer is not supported");
+    refusal = mta_test_transfer(r);
+    if (is_refused(w, &refusal, "transfer")) {
+        mta_fail_recipient(w, i, refusal.reason, refusal.diagnostic, refusal.text);
         return;
     }
     if (mta_expand(w, i) || to_contact(w, i))
@@ -441,17 +386,13 @@ static bool is_deferred(struct mta_work *w)
     return true;
 }
 
-static bool is_inadmissible(struct mta_work *w, struct mta_refusal *r)
-{
-    return is_too_long(w, r) || has_too_many(w, r) || has_foreign_originator(w, r);
-}
-
 /* Does the whole object end here, or wait? */
 static bool is_settled(struct mta_work *w)
 {
-    struct mta_refusal r;
+    const struct mta_tested_message message = tested_message(w);
+    struct mta_refusal r = mta_test_envelope(&message);
 
-    if (is_expired(w, &r) || is_critical(w, &r) || is_looping(w, &r) || is_inadmissible(w, &r)) {
+    if (is_refused(w, &r, "transfer") || is_looping(w, &r) || is_inadmissible(w, &message, &r)) {
         struct mta_refusal *kept = mta_work_array(w, 1, sizeof(*kept));
 
         if (kept)
@@ -460,7 +401,7 @@ static bool is_settled(struct mta_work *w)
         /* A rule may yet deliver a looping message (refuse_recipient()), so the tests that follow
          * the test for loops are needed too. */
         if (r.diagnostic == MTS_LOOP_DETECTED && w->mta->settings->mail_rules)
-            w->decide.is_only_looping = !is_inadmissible(w, &r);
+            w->decide.is_only_looping = !is_inadmissible(w, &message, &r);
         return !kept;
     }
     return is_deferred(w);

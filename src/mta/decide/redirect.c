@@ -148,19 +148,10 @@ enum result { REDIRECTED, NOT_POSSIBLE, LOOPS };
 static int prepare(struct mta_work *w, struct redirection *r)
 {
     const struct mts_recipient *from = mta_work_fields(w, r->recipient);
-    char *now = arena_alloc(&r->arena, MTS_UTCTIME_LEN + 1);
-    struct mts_redirection *step;
-    int error =
-        mts_extension_get(&from->extensions, MTS_EXT_REDIRECTION_HISTORY, &r->arena, &r->history);
+    int error = mta_redirection_record(from, r->reason, mta_wall(w->mta), &r->arena, &r->history);
 
-    if (error) /* one that cannot be read is replaced */
-        r->history = (struct ber_list){.count = 0};
-    step = mts_list_append(&r->history, sizeof(*step), &r->arena);
-    if (!now || !step || error == X4_ENOMEM)
-        return X4_ENOMEM;
-    mts_utctime_print(mta_wall(w->mta), now);
-    *step = (struct mts_redirection){.intended = {.name = from->name, .time = slice_str(now)},
-                                     .reason = r->reason};
+    if (error)
+        return error;
     if (r->address)
         return or_name_parse(slice_str(r->address), &r->arena, &r->to, NULL);
     error = mts_extension_get(&from->extensions, MTS_EXT_ORIGINATOR_REQUESTED_ALTERNATE_RECIPIENT,
@@ -168,41 +159,15 @@ static int prepare(struct mta_work *w, struct redirection *r)
     return !error && or_address_absent(&r->to.address) ? X4_EMISSING : error;
 }
 
-/* Is the new name in the history already, or is that too long (R3.3d)? */
-static bool is_loop(const struct redirection *r)
-{
-    bool loops = r->history.count > MTA_REDIRECTIONS;
-
-    for (size_t i = 0; i < r->history.count && !loops; i++)
-        loops = or_address_equal(
-            &BER_ITEM(r->history, struct mts_redirection, i)->intended.name.address,
-            &r->to.address);
-    return loops;
-}
-
-/* A mailbox that has kept the message must not get it again under another of its addresses. */
-static bool leads_back_to_mailbox(struct mta_work *w, struct redirection *r)
-{
-    const struct directory *directory = mta_directory(w->mta);
-    struct mta_party to, passed = {.object = NULL};
-    int error = mta_party_of(directory, &r->to, &r->arena, &to);
-    bool found = false;
-
-    for (size_t i = 0; !error && to.object && !found && i < r->history.count; i++) {
-        const struct mts_redirection *step = BER_ITEM(r->history, struct mts_redirection, i);
-
-        error = mta_party_of(directory, &step->intended.name, &r->arena, &passed);
-        found = passed.object == to.object;
-    }
-    if (error)
-        w->error = error;
-    return found;
-}
-
 static bool is_circle(struct mta_work *w, struct redirection *r)
 {
-    return is_loop(r) ||
-           ((r->is_copy || w->next_history.is_courtesy_copy) && leads_back_to_mailbox(w, r));
+    const bool is_copy = r->is_copy || w->next_history.is_courtesy_copy;
+    const int result =
+        mta_redirection_loops(mta_directory(w->mta), &r->history, &r->to, is_copy, &r->arena);
+
+    if (result < 0)
+        w->error = result;
+    return result > 0;
 }
 
 static void log_redirection(struct mta_work *w, const struct redirection *r, enum result result)

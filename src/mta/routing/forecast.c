@@ -8,6 +8,7 @@
 #include "mta/config/lists.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
+#include "mta/routing/name_owner.h"
 
 /* A recipient that is still to be followed. */
 struct branch {
@@ -31,8 +32,6 @@ struct walk {
     bool is_released;
     size_t branch_count;
     json_t *seen;
-    bool has_original_end;
-    const struct branch *returned; /* was redirected to a list that already had the message */
     int error;
 };
 
@@ -87,12 +86,11 @@ static void add_end(struct walk *w, struct mta_forecast_end end)
     kept->is_held = w->is_released;
     *w->last_end = kept;
     w->last_end = &kept->next;
-    w->has_original_end |= !end.is_copy;
 }
 
 static void add_copy(struct walk *w, struct branch copy, const char *address)
 {
-    copy.is_copy = true;
+    copy.is_copy = copy.question.is_copy = true;
     if (!may_branch(w) || !is_ok(w, mta_question_redirect(&copy.question, w->arena)))
         return;
     if (is_ok(w, or_address_parse(slice_str(address), w->arena, &copy.to, NULL)))
@@ -184,7 +182,8 @@ static const char *destination_of(const struct mta_route_explained *route)
 
 static void end_branch(struct walk *w, const struct branch *b, const struct mta_route_resolved *r)
 {
-    if (b->is_copy && r->obstacle == MTA_OBSTACLE_LOOP) /* It has come back to a recipient. */
+    if (b->question.is_copy &&
+        r->obstacle == MTA_OBSTACLE_LOOP) /* It has come back to a recipient. */
         return;
     if (r->route.mailbox && !r->route.no_route && !is_new(w, b, "mailbox", r->route.mailbox))
         return;
@@ -202,6 +201,77 @@ static void end_branch(struct walk *w, const struct branch *b, const struct mta_
         add_copy(w, *b, r->copy_to);
 }
 
+/* ---- mail that is redirected to a list which has already had it ------------------------------ */
+
+/* The lists that are searched for a member who takes the message. */
+struct taker_search {
+    const char *lists[MTA_MEMBERS_AT_ONCE];
+    size_t count;
+};
+
+/* As in decide/list_deputy.c, a failure counts because it is reported, and a member behind 1984 P1
+ * does not count, because its copy could come back unnoticed. */
+static bool is_taker(struct walk *w, struct taker_search *s, struct mta_route_question question)
+{
+    struct mta_route_resolved r;
+    struct mta_next_hop hop;
+
+    if (!is_ok(w, mta_route_resolve_with_rules(w->lookups, question, w->arena, &r)))
+        return true;
+    if (r.route.chosen >= 0)
+        return !mta_describe_next_hop(w->lookups->mta, destination_of(&r.route), &hop) ||
+               !hop.to_1984;
+    if (!r.route.list)
+        return true;
+    for (size_t i = 0; i < s->count; i++) {
+        if (s->lists[i] == r.route.list)
+            return false;
+    }
+    if (s->count < MTA_MEMBERS_AT_ONCE)
+        s->lists[s->count++] = r.route.list;
+    return false;
+}
+
+/* Returns true if the list has a member whose mail does not lead back to the list. */
+static bool has_taker(struct walk *w, const struct branch *b, const char *dn)
+{
+    const struct directory *directory = mta_directory(w->lookups->mta);
+    struct taker_search s = {.lists = {dn}, .count = 1};
+    struct mta_route_question question = b->question;
+
+    if (!is_ok(w, mta_question_expand(&question, directory_find(directory, dn), w->arena)))
+        return true;
+    for (size_t i = 0; i < s.count; i++) {
+        const struct conf_object *list = directory_find(directory, s.lists[i]);
+
+        for (size_t n = 0; n < conf_count(list, "members"); n++) {
+            const char *item = conf_item(list, "members", n);
+            struct mta_party member;
+
+            if (!may_branch(w) ||
+                !is_ok(w, mta_party_read(directory, list, item, w->arena, &member)))
+                return true;
+            question.to = &member.name.address;
+            if (is_taker(w, &s, question))
+                return true;
+        }
+    }
+    return false;
+}
+
+static void end_second_visit(struct walk *w, const struct branch *b, const char *list)
+{
+    if (b->question.is_copy || !is_new(w, b, "visited again", list) || has_taker(w, b, list))
+        return;
+    add_end(w, (struct mta_forecast_end){.address = b->to,
+                                         .why = MTA_REDIRECTION_LOOP,
+                                         .obstacle = MTA_OBSTACLE_LOOP,
+                                         .is_copy = b->is_copy,
+                                         .is_after_watched = b->is_after_watched});
+}
+
+/* ---- the walk -------------------------------------------------------------------------------- */
+
 static void follow(struct walk *w, struct branch *b)
 {
     const struct branch unresolved = *b;
@@ -210,6 +280,13 @@ static void follow(struct walk *w, struct branch *b)
 
     if (!is_ok(w, mta_route_resolve_with_rules(w->lookups, b->question, w->arena, &r)))
         return;
+    if (r.is_originator_refused) {
+        add_end(w, (struct mta_forecast_end){.address = *b->question.to,
+                                             .why = MTA_ORIGINATOR_REFUSED,
+                                             .obstacle = MTA_OBSTACLE_OTHER,
+                                             .is_direct = true});
+        return;
+    }
     b->to = *r.last.to;
     b->question = r.last;
     b->question.to = &b->to;
@@ -228,8 +305,8 @@ static void follow(struct walk *w, struct branch *b)
         end_branch(w, b, &r);
     else if (!is_loop && is_new(w, b, "list", r.route.list))
         add_members(w, b, r.route.list);
-    else if (r.count > 0 && !b->is_copy)
-        w->returned = b;
+    else if (r.count > 0)
+        end_second_visit(w, b, r.route.list);
 }
 
 static struct branch *take_first(struct list *branches)
@@ -267,11 +344,6 @@ int mta_forecast(struct mta_lookups *lookups, struct mta_route_question question
         follow(&w, take_first(&w.held));
         follow_all(&w);
     }
-    if (w.returned && !w.has_original_end && !out->is_partial)
-        add_end(&w, (struct mta_forecast_end){.address = w.returned->to,
-                                              .why = MTA_REDIRECTION_LOOP,
-                                              .obstacle = MTA_OBSTACLE_LOOP,
-                                              .is_after_watched = w.returned->is_after_watched});
     json_decref(w.seen);
     return w.error;
 }

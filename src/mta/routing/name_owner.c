@@ -6,11 +6,13 @@
 
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/served.h"
+#include "mta/config/blank_admd.h"
 #include "mta/routing/routes.h"
 #include "mta/routing/stations.h"
 
 struct arrival {
-    struct mta_work *work;
+    struct mta *mta;
+    const struct mts_envelope *envelope;
     int *error;
     const struct mta_settings *settings;
     const struct conf_object *connector;
@@ -40,8 +42,7 @@ static struct mta_matches routes_of(struct arrival *a, const struct or_address *
 {
     struct mta_matches routes;
 
-    if (!is_ok(a,
-               mta_match_recipient(a->work->mta, MTA_CURRENT_EDITION, address, &a->arena, &routes)))
+    if (!is_ok(a, mta_match_recipient(a->mta, MTA_CURRENT_EDITION, address, &a->arena, &routes)))
         return (struct mta_matches){.longest = NULL};
     return routes;
 }
@@ -122,12 +123,12 @@ static bool is_from_control_position(struct arrival *a, const struct or_name *na
 {
     const struct directory *d = a->settings->directory;
     const struct conf_object *o = NULL;
+    const struct conf_object *mailbox;
     struct mta_party position;
 
     if (a->hop.trace == MTA_TRACE_EXTERNAL)
         return false;
     while ((o = directory_next_of(d, CONF_AIR_GATEWAY_CLASSES, o))) {
-        const struct conf_object *mailbox = mta_work_mailbox(a->work, &name->address);
         const struct conf_object *own = direct_connector(a, o);
 
         if (own && !is_same_peer(a, own))
@@ -136,7 +137,8 @@ static bool is_from_control_position(struct arrival *a, const struct or_name *na
             continue;
         if (or_address_equal(&position.name.address, &name->address))
             return true;
-        if (mailbox && mailbox == position.object)
+        if (is_ok(a, mta_find_mailbox(a->mta, &name->address, &mailbox)) && mailbox &&
+            mailbox == position.object)
             return true;
     }
     return false;
@@ -146,7 +148,7 @@ static bool is_from_control_position(struct arrival *a, const struct or_name *na
  * own routes to those senders. */
 static bool is_from_other_site(struct arrival *a, bool is_in_own_domain)
 {
-    const struct ber_list *trace = &mta_work_envelope(a->work)->trace;
+    const struct ber_list *trace = &a->envelope->trace;
     const struct mts_gdi *own = &a->settings->identity.gdi;
     bool is_inside;
 
@@ -193,18 +195,19 @@ static const struct conf_object *remote_owner(struct arrival *a, const struct or
  * sends from the control position to itself are always allowed. */
 static bool is_allowed_originator(struct arrival *a, const struct or_name *name)
 {
-    struct mta_work *w = a->work;
+    const struct ber_list *recipients = &a->envelope->recipients;
     const int found = conf_has_sender(a->settings->directory, a->connector, "originators",
-                                      &name->address, &w->mta->settings->senders[0]);
+                                      &name->address, &a->mta->settings->senders[0]);
 
     if (found < 0)
-        w->error = found;
+        *a->error = found;
     if (found)
         return true;
-    if (mta_work_envelope(w)->recipients.count != 1)
+    if (recipients->count != 1)
         return false;
     return is_from_control_position(a, name) &&
-           or_address_equal(&mta_work_fields(w, 0)->name.address, &name->address);
+           or_address_equal(&BER_ITEM(*recipients, struct mts_recipient, 0)->name.address,
+                            &name->address);
 }
 
 /* An AFTN station at the same location as our mailboxes belongs to the peer only if one of its
@@ -213,8 +216,7 @@ static bool is_station_of_peer(struct arrival *a, const struct or_address *addre
 {
     struct mta_matches routes;
 
-    if (!is_ok(a, mta_match_unassigned(a->work->mta, MTA_CURRENT_EDITION, address, &a->arena,
-                                       &routes)))
+    if (!is_ok(a, mta_match_unassigned(a->mta, MTA_CURRENT_EDITION, address, &a->arena, &routes)))
         return false;
     for (size_t i = 0; i < routes.all.count; i++) {
         if (leads_to_peer(a, &routes.all.items[i]))
@@ -232,10 +234,10 @@ static const struct conf_object *local_owner(struct arrival *a, const struct mta
     return a->settings->server;
 }
 
-static const struct conf_object *find_owner(struct arrival *a, const struct or_name *name)
+static const struct conf_object *find_owner(struct arrival *a, const struct or_name *name,
+                                            struct mta_party party)
 {
     const struct mta_settings *s = a->settings;
-    struct mta_party party = mta_work_party(a->work, name);
     const struct conf_object *owner;
     struct mta_verdict contact;
     bool is_local;
@@ -247,7 +249,7 @@ static const struct conf_object *find_owner(struct arrival *a, const struct or_n
     /* Fast path: the existing key shows that most senders are outside our organizational units. */
     is_local = party.object || directory_find_unit(s->directory, party.key);
     if (is_local && !party.object)
-        is_ok(a, mta_is_unassigned(a->work->mta, &party.name.address, &is_local));
+        is_ok(a, mta_is_unassigned(a->mta, &party.name.address, &is_local));
     if (conf_count(a->connector, "originators")) {
         if (is_allowed_originator(a, name))
             return NULL;
@@ -263,14 +265,38 @@ static const struct conf_object *find_owner(struct arrival *a, const struct or_n
 const struct conf_object *mta_name_owner(struct mta_work *w, const struct conf_object *connector,
                                          const struct or_name *name)
 {
-    struct arrival a = {w, &w->error, w->mta->settings, connector};
+    struct arrival a = {w->mta, mta_work_envelope(w), &w->error, w->mta->settings, connector};
     const struct conf_object *owner;
 
     mta_describe_next_hop(w->mta, connector->dn, &a.hop);
     arena_init(&a.arena, LIMIT_ENVELOPE_ARENA);
-    owner = find_owner(&a, name);
+    owner = find_owner(&a, name, mta_work_party(w, name));
     arena_free(&a.arena);
     return owner;
+}
+
+bool mta_connector_refuses_spoofing(const struct conf_object *connector)
+{
+    return conf_count(connector, "originators") > 0;
+}
+
+int mta_connector_refuses_originator(struct mta *mta, const char *dn,
+                                     const struct mts_envelope *envelope)
+{
+    const struct directory *directory = mta->settings->directory;
+    int error = X4_OK;
+    struct arrival a = {mta, envelope, &error, mta->settings, directory_find(directory, dn)};
+    struct mta_party party;
+    bool is_refused;
+
+    if (!a.connector || !mta_connector_refuses_spoofing(a.connector))
+        return 0;
+    mta_describe_next_hop(mta, dn, &a.hop);
+    arena_init(&a.arena, LIMIT_ENVELOPE_ARENA);
+    is_refused = is_ok(&a, mta_party_of(directory, &envelope->originator, &a.arena, &party)) &&
+                 find_owner(&a, &envelope->originator, party);
+    arena_free(&a.arena);
+    return error ? error : is_refused;
 }
 
 int mta_check_spoofed_relay(struct mta *mta, const struct mta_next_hop *hop,

@@ -10,6 +10,16 @@
  * its originators. Sets work->error if out of memory. */
 const struct conf_object *mta_name_owner(struct mta_work *work, const struct conf_object *connector,
                                          const struct or_name *name);
+
+#define MTA_ORIGINATOR_REFUSED "the sending MTA is not allowed to use this originator address"
+
+/* Returns true if mail with a spoofed originator bounces, rather than causing only a warning. */
+bool mta_connector_refuses_spoofing(const struct conf_object *connector);
+/* Both tests together, for a hypothetical message that arrives on the connector with this DN.
+ * Returns 1 if the message bounces, 0 if not, or X4_ENOMEM. */
+int mta_connector_refuses_originator(struct mta *mta, const char *dn,
+                                     const struct mts_envelope *envelope);
+
 /* Applies an Internet gateway's relay-from to a spoofed sender, which the gateway itself cannot
  * recognize. Returns X4_EDENIED if the next hop is such a gateway and the recipient is not open to
  * all senders. May fail with X4_ENOMEM. */

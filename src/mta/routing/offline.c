@@ -135,13 +135,12 @@ static int list_candidates(const struct buf *considered, struct arena *arena,
 int mta_offline_route(struct mta_offline_router *router, const struct mta_offline_message *message,
                       struct arena *arena, struct mta_offline_route *out)
 {
-    struct mts_envelope envelope = {.recipients.count = 0};
-    struct mta_route_query query = {.to = message->to,
-                                    .from = "",
-                                    .exclude = message->failed ? message->failed->dn : "",
-                                    .content_len = message->size,
-                                    .stand_in = &router->idle,
-                                    .considered = &router->considered};
+    struct mts_envelope envelope = {.priority = MTS_NORMAL};
+    const struct mta_route_question question = {.to = message->to,
+                                                .content_len = message->size,
+                                                .sent_as = &envelope,
+                                                .stand_in = &router->idle};
+    struct mta_question_mail mail;
     struct mta_route route;
     int error = X4_OK;
 
@@ -151,16 +150,17 @@ int mta_offline_route(struct mta_offline_router *router, const struct mta_offlin
         error = find_recipient(&router->mta, message->to, arena, &out->recipient);
     if (error || out->recipient)
         return error;
-    if (message->sender) {
+    if (message->sender)
         envelope.originator.address = *message->sender;
-        query.sent_as = &envelope;
-    }
+    mta_question_mail(&question, &mail);
+    mail.query.exclude = message->failed ? message->failed->dn : "";
+    mail.query.considered = &router->considered;
     buf_reset(&router->considered);
     /* A failed connector's queue is diverted with the same query (requeue/reroute.c). */
     if (message->failed)
-        route = mta_find_working_route(&router->mta, &query);
+        route = mta_find_working_route(&router->mta, &mail.query);
     else
-        route = mta_find_route(&router->mta, &query);
+        route = mta_find_route(&router->mta, &mail.query);
     out->why = route.why;
     if (out->why == MTA_ROUTE_NOMEM || router->considered.error)
         return X4_ENOMEM;

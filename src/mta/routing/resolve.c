@@ -11,6 +11,8 @@
 #include "mta/config/restrictions.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
+#include "mta/routing/admission.h"
+#include "mta/routing/name_owner.h"
 #include "mta/routing/rule_search.h"
 #include "mts/amend.h"
 
@@ -24,112 +26,7 @@ int mta_default_recipient(const struct mta *mta, const struct or_address *unknow
     return error;
 }
 
-static bool has_passed(const struct mta_route_resolved *f, const char *mailbox)
-{
-    for (size_t i = 0; i < f->count; i++)
-        if (conf_dn_equal(f->redirection[i].mailbox, mailbox))
-            return true;
-    return false;
-}
-
-static int end_at_list(struct mta *mta, const struct mta_route_question *q,
-                       const struct conf_object *list, size_t depth, struct mta_route_resolved *out)
-{
-    const int is_empty = out->count ? mta_list_reaches_nobody(mta_directory(mta), list) : 0;
-    const struct mta_list_refusal r =
-        mta_list_refusal(mta, list, (struct mta_senders){q->sent_as}, q->content_len, depth);
-
-    out->route = (struct mta_route_explained){
-        .list = list->dn, .chosen = -1, .no_route = is_empty > 0 ? MTA_TO_AN_EMPTY_LIST : r.why};
-    if (out->route.no_route)
-        out->obstacle = is_empty > 0 ? MTA_OBSTACLE_EMPTY_LIST : MTA_OBSTACLE_RESTRICTED;
-    return is_empty < 0 ? is_empty : r.error;
-}
-
-/* X.411 has one diagnostic for a mailbox that is disabled and for one that is full. */
-static enum mta_obstacle obstacle_at(struct mta *mta, const char *dn, const struct mta_verdict *v)
-{
-    const struct conf_object *mailbox = directory_find(mta_directory(mta), dn);
-
-    if (v->reason == MTS_RESTRICTED_DELIVERY)
-        return MTA_OBSTACLE_RESTRICTED;
-    if (v->diagnostic == MTS_CONTENT_TOO_LONG)
-        return MTA_OBSTACLE_SIZE;
-    return mailbox && conf_bool(mailbox, "enabled") ? MTA_OBSTACLE_FULL : MTA_OBSTACLE_DISABLED;
-}
-
-/* Delivery restrictions also apply to the mailboxes that have redirected a message. So the envelope
- * of the question gets a recipient whose redirection history names them. */
-int mta_question_redirect(struct mta_route_question *q, struct arena *arena)
-{
-    struct mts_envelope *env = arena_alloc(arena, sizeof(*env));
-    struct mts_recipient *r = arena_alloc(arena, sizeof(*r));
-    struct ber_list history = {.count = 0};
-    char now[MTS_UTCTIME_LEN + 1];
-    struct mts_redirection *step;
-
-    if (!env || !r)
-        return X4_ENOMEM;
-    *env = *q->sent_as;
-    if (env->recipients.count &&
-        mts_extension_get(&BER_ITEM(env->recipients, struct mts_recipient, 0)->extensions,
-                          MTS_EXT_REDIRECTION_HISTORY, arena, &history))
-        return X4_ENOMEM;
-    step = mts_list_append(&history, sizeof(*step), arena);
-    if (!step)
-        return X4_ENOMEM;
-    mts_utctime_print(q->at_ms, now);
-    *step = (struct mts_redirection){.intended = {.name.address = *q->to, .time = slice_str(now)},
-                                     .reason = MTS_REDIRECT_RECIPIENT_ASSIGNED};
-    env->recipients = (struct ber_list){.items = r, .count = 1};
-    q->sent_as = env;
-    return mts_extension_set(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &history, arena);
-}
-
-int mta_question_expand(struct mta_route_question *q, const struct conf_object *list,
-                        struct arena *arena)
-{
-    struct mts_envelope *env = arena_alloc(arena, sizeof(*env));
-    struct mta_redirectors *last = arena_alloc(arena, sizeof(*last));
-    struct ber_list history;
-    int error;
-
-    if (!env || !last)
-        return X4_ENOMEM;
-    *env = *q->sent_as;
-    q->sent_as = env;
-    if (env->recipients.count) {
-        *last = (struct mta_redirectors){env->recipients.items, q->redirectors};
-        q->redirectors = last;
-    }
-    env->recipients = (struct ber_list){.count = 0};
-    error = mts_extension_get(&env->extensions, MTS_EXT_DL_EXPANSION_HISTORY, arena, &history);
-    if (error == X4_ENOMEM)
-        return error;
-    if (error)
-        history = (struct ber_list){.count = 0};
-    return mta_list_record(list, q->at_ms, history, env, arena);
-}
-
-/* Mail from a list or a redirection may leave over the connector on which it arrived. */
-static bool is_passed_on(const struct mta_route_question *q)
-{
-    return q->sent_as->recipients.count > 0 ||
-           mts_extension_find(&q->sent_as->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
-}
-
 /* ---- mail rules ------------------------------------------------------------------------------ */
-
-/* The state of following one address. */
-struct resolution {
-    struct mta_lookups *lookups;
-    struct arena *arena;
-    struct mta_route_question question; /* about the current address */
-    /* The same for the rules, which need an envelope and the source even after a redirection. */
-    struct mta_route_question for_rules;
-    struct mta_route_resolved *out;
-    size_t list_depth; /* the number of lists through which the mail has passed */
-};
 
 static void note_rule(struct mta_route_resolved *out, struct mta_resolved_rule found)
 {
@@ -144,7 +41,7 @@ static void note_rule(struct mta_route_resolved *out, struct mta_resolved_rule f
  */
 static unsigned unknown_fields(const struct mta_route_question *q, bool is_from_mailbox)
 {
-    const bool has_originator = !or_address_absent(&q->sent_as->originator.address);
+    const bool has_originator = mta_question_has_originator(q);
     unsigned fields =
         1u << CONF_RULE_PRIORITY | 1u << CONF_RULE_CONTENT_TYPE | 1u << CONF_RULE_LABEL;
 
@@ -165,41 +62,34 @@ static unsigned unknown_fields(const struct mta_route_question *q, bool is_from_
  * rules. */
 static bool may_be_report(const struct mta *mta, const struct mta_route_question *q)
 {
-    return q->from && or_address_absent(&q->sent_as->originator.address) &&
-           mta_is_internet_source(mta, q->from);
+    return q->from && !mta_question_has_originator(q) && mta_is_internet_source(mta, q->from);
 }
 
 struct question_search {
     struct mta_rule_search search;
-    struct mts_recipient recipient;
+    struct mta_question_mail mail;
     struct mta_destination destination;
 };
 
 static int begin_search(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
                         struct question_search *s)
 {
-    const struct ber_list *redirected = &q->sent_as->recipients; /* see mta_question_redirect() */
     const struct or_address *originator = &q->sent_as->originator.address;
     const struct conf_object *sender = NULL;
     int error;
 
-    *s = (struct question_search){.recipient.name.address = *q->to};
-    s->search = (struct mta_rule_search){
-        .mta = mta,
-        .arena = arena,
-        .envelope = q->sent_as,
-        .recipient = &s->recipient,
-        .redirectors = q->redirectors,
-        .source = q->from ? q->from : "",
-        .size = q->content_len,
-        .is_distress = q->is_distress,
-        .destination = &s->destination,
-        .route_query = {
-            .to = q->to, .from = "", .exclude = "", .stand_in = q->stand_in, .at_ms = q->at_ms}};
-    if (!is_passed_on(q))
-        s->search.route_query.from = s->search.source;
-    if (redirected->count)
-        s->recipient.extensions = BER_ITEM(*redirected, struct mts_recipient, 0)->extensions;
+    mta_question_mail(q, &s->mail);
+    s->destination = (struct mta_destination){.mailbox = NULL};
+    s->search = (struct mta_rule_search){.mta = mta,
+                                         .arena = arena,
+                                         .envelope = q->sent_as,
+                                         .recipient = &s->mail.recipient,
+                                         .redirectors = q->redirectors,
+                                         .source = q->from ? q->from : "",
+                                         .size = q->content_len,
+                                         .is_distress = q->is_distress,
+                                         .destination = &s->destination,
+                                         .route_query = s->mail.query};
     error = mta_find_mailbox(mta, q->to, &s->destination.mailbox);
     if (!error && !q->is_fully_specified && !or_address_absent(originator))
         error = mta_find_mailbox(mta, originator, &sender);
@@ -265,132 +155,234 @@ const struct conf_rule *mta_find_rejecting_rule(struct mta *mta, struct mta_rout
 
 /* ---- following an address -------------------------------------------------------------------- */
 
+/* The state of following one address. */
+struct resolution {
+    struct mta_lookups *lookups;
+    struct arena *arena;
+    struct mta_route_question question; /* about the current address; has an envelope */
+    struct mta_route_resolved *out;
+    struct mta_question_mail mail; /* for that question */
+};
+
 static int follow(struct resolution *r);
 
-static int end_in_loop(struct mta_route_resolved *out)
+static int end_at(struct resolution *r, enum mta_obstacle obstacle, const char *why)
 {
-    out->route.no_route = MTA_REDIRECTION_LOOP;
-    out->obstacle = MTA_OBSTACLE_LOOP;
-    return X4_OK;
+    r->out->obstacle = obstacle;
+    r->out->route.no_route = why;
+    return why ? X4_OK : X4_ENOMEM;
 }
 
-/* Real mail never returns to an address in its redirection history, even if the rule that
- * redirected it from there would now let it pass. */
-static int follow_unless_visited(struct resolution *r)
+static int end_with_refusal(struct resolution *r, struct mta_refusal refusal)
 {
-    const struct mts_recipient *recipient = r->for_rules.sent_as->recipients.items;
+    const bool is_too_long = refusal.diagnostic == MTS_CONTENT_TOO_LONG;
+
+    return end_at(r, is_too_long ? MTA_OBSTACLE_SIZE : MTA_OBSTACLE_OTHER, refusal.text);
+}
+
+static struct mta_senders senders_of(const struct resolution *r)
+{
+    return (struct mta_senders){r->mail.query.sent_as};
+}
+
+/* Returns 1 if the last redirection has closed a loop, 0 if not, or X4_ENOMEM. */
+static int has_looped(const struct resolution *r)
+{
+    const struct mts_recipient *recipient = &r->mail.recipient;
     struct ber_list history;
 
+    if (!r->question.sent_as->recipients.count)
+        return 0;
     if (mts_extension_get(&recipient->extensions, MTS_EXT_REDIRECTION_HISTORY, r->arena, &history))
         return X4_ENOMEM;
-    BER_FOR(const struct mts_redirection, step, history) {
-        if (or_address_equal(&step->intended.name.address, r->question.to))
-            return end_in_loop(r->out);
-    }
-    return follow(r);
+    return mta_redirection_loops(mta_directory(r->lookups->mta), &history, &recipient->name,
+                                 r->question.is_copy, r->arena);
 }
 
 static int follow_redirection(struct resolution *r, const char *dn, const char *address,
                               const char *why)
 {
-    struct mta_route_question *q = &r->question;
     struct mta_route_resolved *out = r->out;
     struct or_address *to;
     int error;
 
-    if (out->count == MTA_REDIRECTIONS || has_passed(out, dn))
-        return end_in_loop(out);
+    if (out->count == MTA_REDIRECTIONS)
+        return end_at(r, MTA_OBSTACLE_LOOP, MTA_REDIRECTION_LOOP);
     out->redirection[out->count].mailbox = dn;
     out->redirection[out->count].why = why;
     to = &out->redirection[out->count++].to;
     error = or_address_parse(slice_str(address), r->arena, to, NULL);
-    if (!error && q->sent_as)
-        error = mta_question_redirect(q, r->arena);
-    if (!error && r->for_rules.sent_as)
-        error = mta_question_redirect(&r->for_rules, r->arena);
-    q->to = r->for_rules.to = to;
-    if (q->from) /* a redirected message may go back the way it came */
-        q->choices = NULL;
-    q->from = NULL;
-    if (error)
-        return error;
-    return out->rules ? follow_unless_visited(r) : follow(r);
+    if (!error)
+        error = mta_question_redirect(&r->question, r->arena);
+    r->question.to = to;
+    return error ? error : follow(r);
+}
+
+static int end_at_list(struct resolution *r, const struct conf_object *list)
+{
+    struct mta *mta = r->lookups->mta;
+    const int is_empty = r->out->count ? mta_list_reaches_nobody(mta_directory(mta), list) : 0;
+    struct mta_list_refusal refusal;
+    struct ber_list passed;
+    const int error = mts_extension_get(&r->mail.envelope.extensions, MTS_EXT_DL_EXPANSION_HISTORY,
+                                        r->arena, &passed);
+
+    r->out->route = (struct mta_route_explained){.list = list->dn, .chosen = -1};
+    if (is_empty < 0 || error == X4_ENOMEM)
+        return X4_ENOMEM;
+    if (is_empty)
+        return end_at(r, MTA_OBSTACLE_EMPTY_LIST, MTA_TO_AN_EMPTY_LIST);
+    refusal = mta_list_refusal(mta, list, senders_of(r), r->question.content_len,
+                               error ? 0 : passed.count);
+    if (refusal.error || !refusal.why)
+        return refusal.error;
+    return end_at(r, MTA_OBSTACLE_RESTRICTED, refusal.why);
+}
+
+/* X.411 has one diagnostic for a mailbox that is disabled and for one that is full. */
+static enum mta_obstacle obstacle_at(const struct conf_object *mailbox, const struct mta_verdict *v)
+{
+    if (v->reason == MTS_RESTRICTED_DELIVERY)
+        return MTA_OBSTACLE_RESTRICTED;
+    if (v->diagnostic == MTS_CONTENT_TOO_LONG)
+        return MTA_OBSTACLE_SIZE;
+    return conf_bool(mailbox, "enabled") ? MTA_OBSTACLE_FULL : MTA_OBSTACLE_DISABLED;
 }
 
 /* A mailbox tests the size only on delivery, so it is sent a probe. */
-static int ask_mailbox(struct resolution *r, struct mta_verdict *v)
+static int follow_mailbox(struct resolution *r, const struct conf_object *mailbox)
 {
     const struct mta_local *local = &r->lookups->mta->local;
-    const struct conf_object *mailbox = local->find_dn(local->ctx, r->out->route.mailbox);
     const struct mts_apdu probe = {
         .which = MTS_PROBE + 1,
         .probe.content_length = {.present = true, .value = (int64_t)r->question.content_len}};
-    const int error = local->screen(local->ctx, mailbox, (struct mta_senders){r->question.sent_as},
-                                    r->lookups, v);
-    struct mta_verdict probed;
+    const struct mta_refusal refusal = mta_test_delivery(&r->mail.envelope, &r->mail.recipient);
+    struct mta_verdict screened, v;
+    const int error = local->screen(local->ctx, mailbox, senders_of(r), r->lookups, &screened);
 
-    if (error || !v->delivered)
+    if (error)
         return error;
-    local->deliver(local->ctx, mailbox, &(struct mta_delivery){.apdu = &probe, .test_only = true},
-                   &probed);
-    probed.deputy = v->deputy;
-    if (!probed.delivered)
-        *v = probed;
-    return X4_OK;
+    v = screened;
+    if (screened.delivered && refusal.text)
+        v = (struct mta_verdict){.text = refusal.text};
+    else if (screened.delivered)
+        local->deliver(local->ctx, mailbox,
+                       &(struct mta_delivery){.apdu = &probe, .test_only = true}, &v);
+    if (v.delivered) {
+        r->out->copy_to = screened.keeps ? screened.deputy : NULL;
+        return X4_OK;
+    }
+    if (screened.deputy)
+        return follow_redirection(r, mailbox->dn, screened.deputy, v.text);
+    if (screened.delivered && refusal.text)
+        return end_with_refusal(r, refusal);
+    return end_at(r, obstacle_at(mailbox, &v), v.text);
 }
 
+static int end_at_connector(struct resolution *r)
+{
+    struct mta *mta = r->lookups->mta;
+    struct mta_route_explained *route = &r->out->route;
+    const int error = mta_route_explain(mta, &r->question, r->arena, route);
+
+    if (error || !route->no_route)
+        return error;
+    if (route->is_unknown)
+        return mta_default_recipient(mta, r->question.to, &r->out->default_recipient);
+    return end_at(r, route->needs_1988 ? MTA_OBSTACLE_OTHER : MTA_OBSTACLE_RESTRICTED,
+                  route->no_route);
+}
+
+/* The order is that of mta_decide_recipient(). */
 static int follow_recipient(struct resolution *r)
 {
     struct mta *mta = r->lookups->mta;
-    const struct mta_route_question *q = &r->question;
-    struct mta_route_resolved *out = r->out;
-    struct mta_route_explained *route = &out->route;
-    struct mta_verdict v = {.delivered = true};
+    const struct conf_object *mailbox;
+    struct mta_refusal refusal;
+    struct mta_verdict contact;
     struct mta_party party;
-    int error =
-        mta_find_party(mta->settings, &(struct or_name){.address = *q->to}, r->arena, &party);
+    int error = mta_find_mailbox(mta, r->question.to, &mailbox);
 
-    if (mta_party_is_list(&party))
-        return end_at_list(mta, q, party.object, r->list_depth, out);
-    if (mta_party_forwards(&party, &v))
-        *route = (struct mta_route_explained){.mailbox = party.object->dn, .chosen = -1};
-    else if (!error)
-        error = mta_route_explain(mta, q, r->arena, route);
-    if (!error && route->is_unknown)
-        return mta_default_recipient(mta, q->to, &out->default_recipient);
-    if (!error && route->no_route)
-        out->obstacle = MTA_OBSTACLE_RESTRICTED;
-    if (!error && route->mailbox && v.delivered)
-        error = ask_mailbox(r, &v);
-    if (error || v.delivered) {
-        out->copy_to = v.keeps ? v.deputy : NULL;
+    if (!error && mailbox)
+        error = mta_route_explain(mta, &r->question, r->arena, &r->out->route);
+    if (error)
         return error;
-    }
-    if (v.deputy)
-        return follow_redirection(r, route->mailbox, v.deputy, v.text);
-    route->no_route = v.text;
-    out->obstacle = obstacle_at(mta, route->mailbox, &v);
-    return X4_OK;
+    if (mailbox)
+        return follow_mailbox(r, mailbox);
+    refusal = mta_test_transfer(&r->mail.recipient);
+    if (refusal.text)
+        return end_with_refusal(r, refusal);
+    error = mta_find_party(mta->settings, &r->mail.recipient.name, r->arena, &party);
+    if (error)
+        return error;
+    if (mta_party_is_list(&party))
+        return end_at_list(r, party.object);
+    if (!mta_party_forwards(&party, &contact))
+        return end_at_connector(r);
+    r->out->route = (struct mta_route_explained){.mailbox = party.object->dn, .chosen = -1};
+    return follow_redirection(r, party.object->dn, contact.deputy, contact.text);
 }
 
 static int follow(struct resolution *r)
 {
     const struct conf_rule *rule = NULL;
-    const int error =
-        r->out->rules ? find_rules(r->lookups->mta, &r->for_rules, r->arena, r->out, &rule) : X4_OK;
+    int result;
 
-    if (error)
-        return error;
+    mta_question_mail(&r->question, &r->mail);
+    result = has_looped(r);
+    if (result > 0)
+        return end_at(r, MTA_OBSTACLE_LOOP, MTA_REDIRECTION_LOOP);
+    if (result == 0 && r->out->rules)
+        result = find_rules(r->lookups->mta, &r->question, r->arena, r->out, &rule);
+    if (result < 0)
+        return result;
     if (!rule)
         return follow_recipient(r);
     r->out->route = (struct mta_route_explained){.chosen = -1};
     if (rule->action == CONF_REDIRECT)
         return follow_redirection(r, rule->object->dn, rule->target, MTA_REDIRECTED_BY_RULE);
-    r->out->obstacle = MTA_OBSTACLE_RESTRICTED;
     r->out->rejected_by = rule;
-    r->out->route.no_route =
-        arena_printf(r->arena, "the rule %s rejects it", conf_dn_leaf(rule->object->dn));
-    return r->out->route.no_route ? X4_OK : X4_ENOMEM;
+    return end_at(r, MTA_OBSTACLE_RESTRICTED,
+                  arena_printf(r->arena, "the rule %s rejects it", conf_dn_leaf(rule->object->dn)));
+}
+
+/* ---- the whole message ----------------------------------------------------------------------- */
+
+/* The connector tests the originator only when the message arrives. A refusal does not hide another
+ * obstacle, because x400gw also asks about addresses that a sender merely claims. */
+static int test_originator(struct resolution *r, const struct mta_route_question *q)
+{
+    struct mta_question_mail mail;
+    int is_refused;
+
+    if (!q->from || !mta_question_has_originator(q) || mta_question_is_passed_on(q))
+        return X4_OK;
+    mta_question_mail(q, &mail);
+    is_refused = mta_connector_refuses_originator(r->lookups->mta, q->from, &mail.envelope);
+    if (is_refused <= 0)
+        return is_refused;
+    r->out->is_originator_refused = true;
+    return r->out->route.no_route ? X4_OK : end_at(r, MTA_OBSTACLE_OTHER, MTA_ORIGINATOR_REFUSED);
+}
+
+/* Sets no_route in the result if the message fails for all recipients. */
+static int test_message(struct resolution *r)
+{
+    struct mta *mta = r->lookups->mta;
+    const int64_t at_ms = r->question.at_ms ? r->question.at_ms : mta_wall(mta);
+    const struct mta_tested_message message = {.settings = mta->settings,
+                                               .envelope = &r->mail.envelope,
+                                               .content_len = r->question.content_len,
+                                               .arrival_ms = at_ms,
+                                               .decided_ms = at_ms,
+                                               .is_copy = r->question.is_copy};
+    struct mta_refusal refusal;
+
+    mta_question_mail(&r->question, &r->mail);
+    refusal = mta_test_envelope(&message);
+    if (!refusal.text)
+        refusal = mta_test_limits(&message);
+    return refusal.text ? end_with_refusal(r, refusal) : X4_OK;
 }
 
 /* x400gw applies its relay policy only after x400d has routed the mail to it. */
@@ -415,18 +407,17 @@ static int ask_gateway(struct resolution *r)
     if (to.rule != ADDRESS_BY_DDA && conf_gateway_is_elsewhere(s->directory, gateway, s->server))
         return X4_OK;
     out->internet_address = (const char *)to.internet.p;
-    error = address_check_relay(mapper.map, &r->for_rules.sent_as->originator.address, &to);
+    error = address_check_relay(mapper.map, &r->question.sent_as->originator.address, &to);
     if (error || !to.refusal)
         return error == X4_ENOMEM ? error : X4_OK;
     out->closed_gateway = gateway;
-    if (!r->question.sent_as)
+    if (!mta_question_has_originator(&r->question))
         return X4_OK;
-    out->obstacle = MTA_OBSTACLE_RELAY;
-    out->route.no_route = arena_printf(r->arena,
-                                       "the gateway %s does not relay for this sender "
-                                       "(relay-from), and %s is not in its local-domains",
-                                       conf_dn_leaf(gateway->dn), out->internet_address);
-    return out->route.no_route ? X4_OK : X4_ENOMEM;
+    return end_at(r, MTA_OBSTACLE_RELAY,
+                  arena_printf(r->arena,
+                               "the gateway %s does not relay for this sender "
+                               "(relay-from), and %s is not in its local-domains",
+                               conf_dn_leaf(gateway->dn), out->internet_address));
 }
 
 static void clear_result(struct mta_route_resolved *out)
@@ -435,6 +426,7 @@ static void clear_result(struct mta_route_resolved *out)
     out->count = out->rule_count = 0;
     out->rules = NULL;
     out->rejected_by = NULL;
+    out->is_originator_refused = false;
     out->closed_gateway = NULL;
     out->internet_address = NULL;
     out->default_recipient = out->copy_to = NULL;
@@ -445,34 +437,27 @@ int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question que
                       struct arena *arena, struct mta_route_resolved *out)
 {
     clear_result(out);
-    return follow(&(struct resolution){lookups, arena, question, .out = out});
+    return follow(&(struct resolution){lookups, arena, with_envelope(question), out});
 }
 
 int mta_route_resolve_with_rules(struct mta_lookups *lookups, struct mta_route_question question,
                                  struct arena *arena, struct mta_route_resolved *out)
 {
     const struct conf_rules *rules = lookups->mta->settings->mail_rules;
-    struct resolution r = {lookups, arena, question, with_envelope(question), out};
-    struct ber_list lists;
-    int error = mts_extension_get(&r.for_rules.sent_as->extensions, MTS_EXT_DL_EXPANSION_HISTORY,
-                                  arena, &lists);
+    struct resolution r = {lookups, arena, with_envelope(question), out};
+    int error;
 
     clear_result(out);
-    if (error == X4_ENOMEM)
-        return error;
-    r.list_depth = error ? 0 : lists.count;
-    if (or_address_absent(&r.for_rules.sent_as->originator.address))
-        r.question.sent_as = NULL;
-    if (is_passed_on(&r.for_rules))
-        r.question.from = NULL;
     if (rules && !question.is_rule_copy) {
         out->rules = arena_array(arena, rules->count, sizeof(*out->rules));
         if (!out->rules)
             return X4_ENOMEM;
     }
-    error = r.for_rules.sent_as->recipients.count ? follow_unless_visited(&r) : follow(&r);
-    out->last = r.for_rules;
-    if (error || out->route.no_route || out->route.chosen < 0)
-        return error;
-    return ask_gateway(&r);
+    error = test_message(&r);
+    if (!error && !out->route.no_route)
+        error = follow(&r);
+    out->last = r.question;
+    if (!error && !out->route.no_route && out->route.chosen >= 0)
+        error = ask_gateway(&r);
+    return error ? error : test_originator(&r, &question);
 }

@@ -4,12 +4,9 @@
  * list (decide/list_deputy.c). Also finds the default recipient for an unknown name. */
 #pragma once
 
-#include "mta/routing/routes.h"
+#include "mta/routing/question.h"
+#include "mta/routing/redirection.h"
 #include "mta/work/lookups.h"
-
-enum { MTA_REDIRECTIONS = 16 }; /* limit per recipient; more count as a loop */
-
-#define MTA_REDIRECTION_LOOP "the redirections form a loop"
 
 /* Why mail for a known address would bounce. */
 enum mta_obstacle {
@@ -20,7 +17,8 @@ enum mta_obstacle {
     MTA_OBSTACLE_LOOP,
     MTA_OBSTACLE_EMPTY_LIST, /* the mailbox forwards to a list without recipients */
     MTA_OBSTACLE_RELAY,      /* an Internet gateway does not relay for the originator */
-    MTA_OBSTACLE_SIZE,       /* the size limit of a mailbox */
+    MTA_OBSTACLE_SIZE,       /* the size limit of a mailbox, or of this MTA */
+    MTA_OBSTACLE_OTHER,      /* any other test; the API has no name for it */
 };
 
 struct mta_resolved_rule {
@@ -48,6 +46,7 @@ struct mta_route_resolved {
     size_t rule_count;
     /* The remaining members are also set only by mta_route_resolve_with_rules(). */
     const struct conf_rule *rejected_by;
+    bool is_originator_refused; /* by the connector that the message comes from */
     /* The question for the final address, with the redirections in its envelope. */
     struct mta_route_question last;
     /* The gateway that would not relay for the originator or, if the question names no originator,
@@ -59,8 +58,8 @@ struct mta_route_resolved {
  * afterwards. */
 int mta_route_resolve(struct mta_lookups *lookups, struct mta_route_question question,
                       struct arena *arena, struct mta_route_resolved *out);
-/* Like mta_route_resolve(), but also applies the mail rules and the relay policy of Internet
- * gateways. It assumes that held mail is released. */
+/* Like mta_route_resolve(), but also applies the tests of the whole message, the mail rules and the
+ * relay policy of Internet gateways. It assumes that held mail is released. */
 int mta_route_resolve_with_rules(struct mta_lookups *lookups, struct mta_route_question question,
                                  struct arena *arena, struct mta_route_resolved *out);
 /* Returns the rule that is certain to reject mail for the address itself, or NULL. */
@@ -70,12 +69,6 @@ const struct conf_rule *mta_find_rejecting_rule(struct mta *mta, struct mta_rout
  * they all match, 0 if not, or X4_ENOMEM. */
 int mta_question_matches(struct mta *mta, const struct mta_route_question *question,
                          const struct conf_rule *rule, unsigned fields, struct arena *arena);
-
-/* These turn a question with an envelope into the question for the mail that its recipient
- * redirects, or passes to its members. The caller then sets `to`. X4_OK, X4_ENOMEM. */
-int mta_question_redirect(struct mta_route_question *question, struct arena *arena);
-int mta_question_expand(struct mta_route_question *question, const struct conf_object *list,
-                        struct arena *arena);
 
 /* Sets *out to the address of the default recipient for an unknown name, or to NULL. Returns X4_OK
  * or X4_ENOMEM. */

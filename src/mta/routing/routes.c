@@ -3,6 +3,7 @@
 #include "mta/routing/candidates.h"
 #include "mta/routing/fallback.h"
 #include "mta/routing/former_holder.h"
+#include "mta/routing/question.h"
 #include "mta/routing/synced_aliases.h"
 #include "mta/routing/visited_hops.h"
 #include "mta/work/work.h"
@@ -358,6 +359,9 @@ static const char *explain_obstacle(enum mta_no_route why)
     case MTA_ROUTE_BACK: return "the route leads back to the sending MTA";
     case MTA_ROUTE_RESTRICTED: return "the sender is not in accept-from, or is in reject-from";
     case MTA_ROUTE_TOO_LONG: return "the message exceeds message-size-limit";
+    case MTA_ROUTE_1984:
+        return "the connector uses 1984 P1, which cannot carry one of the addresses";
+    case MTA_ROUTE_LABEL: return "the connector would drop the security label";
     default: return "no address space matches";
     }
 }
@@ -537,23 +541,14 @@ static void explain_outage(struct explaining *e, struct mta_route_explained *out
 int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
                       struct mta_route_explained *out)
 {
-    struct explaining e = {
-        .mta = mta,
-        .arena = arena,
-        .query = {.to = q->to,
-                  .from = q->from ? q->from : "",
-                  .exclude = "",
-                  .sent_as = q->sent_as,
-                  .content_len = q->content_len,
-                  .choices = q->choices,
-                  .redirectors = q->redirectors,
-                  .stand_in = q->stand_in,
-                  .at_ms = q->at_ms},
-    };
+    struct explaining e = {.mta = mta, .arena = arena};
+    struct mta_question_mail mail;
     const struct conf_object *mailbox;
     struct mta_matches matching;
     int error = mta_find_mailbox(mta, q->to, &mailbox);
 
+    mta_question_mail(q, &mail);
+    e.query = mail.query;
     *out = (struct mta_route_explained){.chosen = -1};
     if (!error && !mailbox)
         error = mta_is_unassigned(mta, q->to, &e.unassigned);
@@ -569,6 +564,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     else if (!e.best.queue)
         out->no_route = explain_no_route(&e, e.best.why);
     out->is_unknown = out->no_route && e.best.why <= MTA_ROUTE_BACK;
+    out->needs_1988 = out->no_route && e.best.why == MTA_ROUTE_1984;
     if (e.best.why == MTA_ROUTE_NOMEM)
         return X4_ENOMEM;
     e.onward = mta_onward_routes(mta->settings, &matching.all, e.query.from);

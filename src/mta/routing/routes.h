@@ -121,6 +121,7 @@ struct mta_route_explained {
     int chosen;                 /* index, -1: none */
     const char *no_route;       /* why there is neither mailbox nor connector; else NULL */
     bool is_unknown;            /* the failure is due to the address alone */
+    bool needs_1988;            /* the failure is due to connectors with 1984 P1 */
     bool is_sending;            /* the chosen connector can send now */
     bool has_backups_marked;    /* is_backup of the candidates is valid */
     const char *working_backup; /* DN of the best backup if it can send now, or NULL */
@@ -139,8 +140,9 @@ struct mta_route_question {
     /* sent_as also has the priority, content type and label, and `from` is NULL only for a
      * submission. */
     bool is_fully_specified;
-    bool is_distress;                          /* so that only some rules apply */
-    bool is_rule_copy;                         /* so that no rules apply */
+    bool is_distress;  /* so that only some rules apply */
+    bool is_copy;      /* of a rule or a mailbox, and not yet passed to a list's members */
+    bool is_rule_copy; /* so that no rules apply */
     const struct mta_redirectors *redirectors; /* as in struct mta_route_query */
     struct mta_queue *stand_in;                /* likewise */
 };

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Draws random rules, lists and forwardings, and sends the examples of each rule's preview as real mail.
-The preview, the route query and the real outcome must agree. X400D_SEEDS=FIRST-LAST runs other seeds."""
+"""Draws random rules, lists, forwardings, size limits and protocol modes. The examples of each rule's
+preview, and some random messages, are sent as real mail. The preview, the route query and the real outcome
+must agree. X400D_SEEDS=FIRST-LAST runs other seeds."""
 import contextlib
 import random
 
@@ -11,19 +12,24 @@ from harness import apdu
 from harness.api import Api
 from harness.ber import ia5, integer, printable, tlv
 from harness.mta import wait_for
-from harness.p1client import P1Client
+from harness.p1client import MODES, NORMAL, X1984, P1Client
 from harness.site import Place
 from harness.tester import Tester
 
 LISTS = ('red', 'blue')
 RULES = 5
+RANDOM_MESSAGES = 10
+# These lie on both sides of the limits of a mailbox, the connector and the server: 3, 5 and 6 KiB.
+SIZES = (500, 3072, 3073, 5120, 5121, 6144, 6145)
 
 
 class RandomSite:
     def __init__(self, crossing, partner, seed):
         self.x, self.mta, self.here, self.partner = crossing, crossing.mta, crossing.here, partner
         self.api, self.random = Api(self.mta), random.Random(seed)
-        self.targets = [*USERS, *LISTS, partner.user('luc'), OUTSIDE]
+        self.without_1984_form = f'/UA-ID=42/PRMD={partner.place.prmd}/ADMD= /C={partner.place.country}/'
+        self.targets = [*USERS, *LISTS, partner.user('luc'), self.without_1984_form, OUTSIDE]
+        self.paris = f'{self.here.base}/cn=Configuration/cn=Connections/cn=Paris'
         self.sent = 0
 
     def draw_recipients(self):
@@ -39,6 +45,27 @@ class RandomSite:
         objects[self.here.mailbox(draw.choice(USERS))].update(
             draw.choice([{'accept-from': ['red']}, {'message-size-limit': 3}, {'enabled': False}]))
         self.api.post('/v1/apply', {'objects': objects})
+
+    def draw_limits(self):
+        draw = self.random
+        self.partner.mode = draw.choice(MODES)
+        self.mta.ctl('set', 'Paris', f'conformance={self.partner.mode}',
+                     *draw.choice([[], ['message-size-limit=5']]),
+                     *draw.choice([[], [], [f'originators={self.partner.user("luc")}']]))
+        if draw.random() < 0.5:
+            self.mta.ctl('set', self.here.server, 'message-size-limit=6')
+
+    def draw_message(self):
+        draw = self.random
+        if draw.random() < 0.5:
+            return self.message(draw.choice(USERS), draw.choice(self.targets), draw.choice(SIZES))
+        sender = self.partner.user(draw.choice(['luc', 'max']))
+        return self.message(sender, self.here.user(draw.choice([*USERS, *LISTS])), draw.choice(SIZES),
+                            source=self.paris)
+
+    @staticmethod
+    def message(sender, to, size, **source):
+        return {'from': sender, 'to': to, 'size': size, 'content-type': 'p22', 'priority': 'normal', **source}
 
     def others(self, name):
         return [target for target in self.targets if target != name]
@@ -72,8 +99,9 @@ class RandomSite:
             return self.mta.ctl('send', '--from', example['from'], '--to', example['to'], '--content', file,
                                 '--content-type', example['content-type'], '--priority', example['priority'])
         source = self.partner.place if example['source'].endswith('Paris') else self.x.gate
+        mode = self.partner.mode if source is self.partner.place else NORMAL
         priority = integer(['normal', 'non-urgent', 'urgent'].index(example['priority']), 0x47)
-        with P1Client(self.here.address, self.here.port, source=source.address) as client:
+        with P1Client(self.here.address, self.here.port, source=source.address, mode=mode) as client:
             client.bind(source.name, source.password)
             client.transfer(apdu.message(example['from'], [example['to']], f'm{self.sent}', content,
                                          more=[priority]))
@@ -101,22 +129,38 @@ class RandomSite:
     def matches(self, rule):
         return next(each['matches'] for each in self.api.get('/v1/rules') if each['rule'] == rule)
 
-    def check(self, rule, example):
-        forecast = example['forecast']
+    def route(self, example):
         source = {'source': example['source']} if 'source' in example else {}
-        route = self.api.get('/v1/route', address=example['to'], originator=example['from'],
-                             size=example['size'], forecast=1, **source)
+        return self.api.get('/v1/route', address=example['to'], originator=example['from'],
+                            size=example['size'], forecast=1, **source)
+
+    def check(self, rule, example):
+        forecast, route = example['forecast'], self.route(example)
         if route['forecast']['certain']:
             assert route['forecast'] == forecast
         else:  # A route query has no priority.
             assert any('priority' in each['condition'] for each in self.api.get('/v1/rules'))
-        before, matches, failures = self.counts(), self.matches(rule), self.failures()
+        matches = self.matches(rule)
+        self.send_and_compare(example, forecast)
+        assert self.matches(rule) > matches
+
+    def check_route(self, message):
+        """Returns why the message bounces for its own recipient, or None."""
+        route = self.route(message)
+        print(message, route['forecast']['text'])
+        if route['forecast']['certain']:
+            self.send_and_compare(message, route['forecast'])
+            assert (route['chosen'] is None) == ('no-route' in route)
+            assert 'no-route' not in route or not route['forecast']['totals']['reached']
+        return route.get('no-route')
+
+    def send_and_compare(self, example, forecast):
+        before, failures = self.counts(), self.failures()
         ends = forecast['recipients']
         self.send(example)
         wait_for(lambda: all(item['state'] == 'held' for item in self.mta.queue()), 'only held mail is left')
         self.check_outcome([end for end in ends if not end['held']], before, failures)
         assert self.settle() == ('held-by' in forecast)
-        assert self.matches(rule) > matches
         self.check_outcome(ends, before, failures)
 
     def check_outcome(self, ends, before, failures):
@@ -137,13 +181,55 @@ def test_preview_route_and_real_mail_agree(crossing, seed):
     with contextlib.closing(partner.server):
         site = RandomSite(x, partner, seed)
         site.draw_recipients()
+        site.draw_limits()
         for number in range(RULES):
             preview = site.add_rule(f'r{number}')
             for example in preview['examples']:
                 print(example['text'])
                 if example['forecast']['certain']:
                     site.check(preview['rule'], example)
+        for _ in range(RANDOM_MESSAGES):
+            site.check_route(site.draw_message())
         assert site.sent > 0
+
+
+def test_route_applies_the_tests_of_the_whole_message_and_of_1984(crossing):
+    x = crossing()
+    partner = Tester(Place('bistro', country='FR'), x.here, X1984)
+    with contextlib.closing(partner.server):
+        site = RandomSite(x, partner, 0)
+        site.api.post('/v1/apply', {'objects': site_file(x.here, partner.place, x.gate)['objects']})
+        luc, bob = partner.user('luc'), x.here.user('bob')
+        assert site.route(site.message('ann', site.without_1984_form, 500))['chosen'] == site.paris
+        x.mta.ctl('set', x.here.server, 'message-size-limit=6')
+        x.mta.ctl('set', 'Paris', 'conformance=1984', f'originators={luc}')
+        for to in 'bob', luc:
+            assert site.check_route(site.message('ann', to, 6144)) is None
+            assert 'size limit of this MTA' in site.check_route(site.message('ann', to, 6145))
+        assert '1984' in site.check_route(site.message('ann', site.without_1984_form, 500))
+        assert site.check_route(site.message(luc, bob, 500, source=site.paris)) is None
+        stranger = site.message(partner.user('max'), bob, 500, source=site.paris)
+        assert 'originator' in site.check_route(stranger)
+        assert site.route(stranger)['originator-refused']
+        # Without an originator, only the recipient's address decides.
+        assert site.api.get('/v1/route', address=luc)['chosen'] == site.paris
+        assert site.api.get('/v1/route', address=site.without_1984_form)['chosen'] is None
+
+
+def test_a_nested_list_whose_members_all_forward_back_to_it(crossing):
+    x = crossing()
+    partner = Tester(Place('bistro', country='FR'), x.here)
+    with contextlib.closing(partner.server):
+        site = RandomSite(x, partner, 0)
+        site.api.post('/v1/apply', {'objects': site_file(x.here, partner.place, x.gate)['objects']})
+        x.mta.ctl('add', 'list', 'blue', '--member', 'di')
+        x.mta.ctl('add', 'list', 'red', '--member', 'bob', '--member', 'blue')
+        x.mta.ctl('set', 'di', 'deputy=blue')
+        message = site.message('ann', 'red', 500)
+        for bounces in 1, 0:
+            assert site.route(message)['forecast']['totals']['bounced'] == bounces
+            site.check_route(message)
+            x.mta.ctl('set', 'blue', 'members=di', 'members=cy')
 
 
 def test_mail_that_is_held_for_one_member(crossing):

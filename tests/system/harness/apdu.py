@@ -29,6 +29,8 @@ def oraddress(text):
         out.append(tlv(0xa2, printable(at['PRMD'])))
     if 'O' in at:
         out.append(printable(at['O'], 0x83))
+    if 'UA-ID' in at:
+        out.append(tlv(0x84, at['UA-ID'].encode()))
     if 'S' in at:
         name = [printable(at['S'], 0x80)]
         name += [printable(at['G'], 0x81)] if 'G' in at else []

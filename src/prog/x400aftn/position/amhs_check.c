@@ -155,6 +155,8 @@ static int check_alternate(struct amhs_check *c, const struct aftn_message *m, s
 
     if (!route)
         return OBSTACLE("x400d has not answered the query for a route to %.*s", SLICE_ARG(to));
+    if (check_originator(m, route, why))
+        return X4_ESTATE;
     if (!chosen)
         return OBSTACLE("there is no alternate route to %.*s (%s)", SLICE_ARG(to),
                         x4_json_text_or(route, "no-route", ""));
@@ -168,7 +170,7 @@ static int check_alternate(struct amhs_check *c, const struct aftn_message *m, s
             return OBSTACLE("the mail rule %s would hold the copy for %.*s",
                             conf_dn_leaf(x4_json_text_or(rule, "rule", "")), SLICE_ARG(to));
     }
-    return check_originator(m, route, why);
+    return X4_OK;
 }
 
 int amhs_check_diversion(struct amhs_check *c, const struct aftn_message *m, struct why *why)
