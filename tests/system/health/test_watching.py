@@ -53,7 +53,9 @@ def test_a_stopped_connector_is_taken_and_solved(line):
     line.london.ctl('set', line.dn, 'local-mta-password=wrong')
     line.send()
     stopped = problem(api, 'cannot-open', 'stopped')
-    assert (stopped['text'], stopped['count']) == ('paris rejected our name or password', 1)
+    assert stopped['count'] == 1
+    assert stopped['text'] == ('paris rejected our name or password; '
+                               f'the cause may also be our source address {line.london.place.address}')
     assert stopped['offers'][1] == {'action': 'edit', 'with': 'local-mta-password'}
     assert api.get('/v1/queue', filter=stopped['offers'][2]['with'])['total'] == 1
     assert api.get('/v1/connectors')[0]['failing-since-ms'] == stopped['since-ms']

@@ -128,6 +128,43 @@ static void a_refusal_of_the_public_address_is_not_retried_early(void **state)
     pair_free(&p);
 }
 
+static void a_rejected_first_bind_mentions_the_source_address(void **state)
+{
+    static const struct {
+        const char *stack, *connector, *summary;
+    } cases[] = {
+        {NULL, "{}", "name or password; the cause may also be our source address 10.0.0.1"},
+        {NULL, "{\"conformance\": \"1984\"}", "our source address 10.0.0.1"},
+        {"behind-nat: true", "{}", "our source address after NAT"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct pair *p = pair_with(cases[i].stack, false);
+
+        site_change(&p->a, cases[i].connector);
+        assert_int_equal(send_and_wait(p, SECOND), 0);
+        assert_failure_has(p, "summary", cases[i].summary);
+        assert_failure_has(p, "fix", "(absent)");
+        pair_free(&p);
+    }
+}
+
+static void an_accepted_source_address_is_not_suspected(void **state)
+{
+    struct pair *p = pair_with(BY_ADDRESS, true);
+    struct connector_figures figures;
+
+    (void)state;
+    assert_int_equal(send_and_wait(p, HOUR), 1);
+    site_change(&p->b, "{\"remote-mta-password\": \"other\"}");
+    assert_int_equal(send_and_wait(p, SECOND), 1);
+    assert_true(connector_figures(mta_find_queue(p->a.mta, p->a.connector), &figures));
+    assert_string_equal(x4_json_text(figures.failure, "summary"),
+                        "PARIS rejected our name or password");
+    pair_free(&p);
+}
+
 static void each_mismatch_has_its_fix(void **state)
 {
     static const struct {
@@ -160,6 +197,8 @@ int main(void)
         cmocka_unit_test(a_name_that_resolves_later_ends_the_retry_delay),
         cmocka_unit_test(a_virtual_address_arrives_and_leaves),
         cmocka_unit_test(a_refusal_of_the_public_address_is_not_retried_early),
+        cmocka_unit_test(a_rejected_first_bind_mentions_the_source_address),
+        cmocka_unit_test(an_accepted_source_address_is_not_suspected),
         cmocka_unit_test(each_mismatch_has_its_fix),
     };
 

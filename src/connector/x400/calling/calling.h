@@ -201,7 +201,7 @@ json_t *x400_partner_hosts(struct connector *base);
 /* Returns false if the connector's schedule leaves all connecting to the partner. */
 bool x400_connects_itself(const struct x400_profile *p);
 /* Returns true, and fills *out, if the partner may not know the source address of a connection: it
- * last accepted another one, or the address is certainly not one that we advertise. */
+ * has accepted none yet or last accepted another one, or we certainly do not advertise it. */
 bool x400_find_source_mismatch(struct x400 *x, const struct x400_profile *p,
                                const struct io_addr *source, const struct io_addr *remote,
                                struct x400_source_mismatch *out);

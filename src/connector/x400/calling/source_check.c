@@ -127,6 +127,19 @@ static bool has_left_accepted_address(struct x400 *x, const struct x400_profile 
     return true;
 }
 
+/* Until the partner has accepted a connection, it may not know our address, even the public one. */
+static bool is_first_contact(const struct x400 *x, const struct x400_profile *p,
+                             const struct io_addr *source, struct x400_source_mismatch *out)
+{
+    if (source->u.any.sa_family == AF_UNSPEC || p->peer.is_gateway || *last_accepted(x, p))
+        return false;
+    *out = (struct x400_source_mismatch){.is_public_expected = false};
+    io_addr_print(source, false, out->used);
+    if (conf_bool(p->stack, "behind-nat")) /* The partner sees the router's address. */
+        snprintf(out->used, sizeof(out->used), "after NAT");
+    return true;
+}
+
 bool x400_find_source_mismatch(struct x400 *x, const struct x400_profile *p,
                                const struct io_addr *source, const struct io_addr *remote,
                                struct x400_source_mismatch *out)
@@ -135,7 +148,7 @@ bool x400_find_source_mismatch(struct x400 *x, const struct x400_profile *p,
     const bool is_per_site = x400_has_source_per_site(x, p, remote);
 
     if (!has_left_accepted_address(x, p, source))
-        return is_not_public;
+        return is_not_public || is_first_contact(x, p, source, out);
     if (is_not_public && (is_per_site || strcmp(out->expected, last_accepted(x, p)) == 0))
         return true;
     out->is_public_expected = false;

@@ -254,6 +254,20 @@ static void name_source_first(json_t *refusal, const struct x400_source_mismatch
     put_first(json_object_get(refusal, "peer-fields"), "remote-hosts");
 }
 
+/* Nothing points to a particular cause, so the source address is only mentioned as one of them. */
+static void mention_source(json_t *refusal, const char *source)
+{
+    json_object_set_new(refusal, "summary",
+                        json_sprintf("%s; the cause may also be our source address %s",
+                                     x4_json_text_or(refusal, "summary", ""), source));
+}
+
+static bool is_bind_rejected(enum x400_cause cause)
+{
+    return cause == X400_CAUSE_CREDENTIALS || cause == X400_CAUSE_TLS_CREDENTIALS ||
+           cause == X400_CAUSE_BIND;
+}
+
 json_t *x400_failure_json(const struct x400_failure *f, const struct x400_profile *p)
 {
     const struct cause *cause = &causes[p->strong ? when_strong(f->cause) : f->cause];
@@ -262,10 +276,13 @@ json_t *x400_failure_json(const struct x400_failure *f, const struct x400_profil
         cause->side, "summary", p->remote_name, " ", cause->summary, "fields",
         names_json(cause->fields), "peer-fields", names_json(cause->peer_fields), "expected",
         f->got ? p->remote_name : NULL, "got", f->got, "text", f->text ? f->text : "-");
-    const bool suspects_source = f->mismatch && may_be_due_to_source(f->cause);
+    const bool suspects_source =
+        f->mismatch && *f->mismatch->expected && may_be_due_to_source(f->cause);
 
     if (suspects_source)
         name_source_first(refusal, f->mismatch, p->remote_name);
+    else if (f->mismatch && is_bind_rejected(f->cause))
+        mention_source(refusal, f->mismatch->used);
     /* A partner that accepts all addresses of a cluster may just be restarting. */
     if (is_transient(f) && !(suspects_source && f->mismatch->is_public_expected))
         json_object_set_new(refusal, "transient", json_true());

@@ -50,7 +50,8 @@ enum { X400_FIX_TEXT = 384 };
 
 /* The partner may not know our source address. */
 struct x400_source_mismatch {
-    char used[IO_ADDR_TEXT], expected[IO_ADDR_TEXT];
+    char used[IO_ADDR_TEXT];
+    char expected[IO_ADDR_TEXT]; /* empty, like `fix`, if no better address is known */
     /* `expected` is our public address. Otherwise it is the address that the partner last
      * accepted. */
     bool is_public_expected;
