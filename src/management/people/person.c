@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes a mailbox, list or contact for the API: its addresses, the lists that reach it, its
  * absence, and whose deputy it is. It also answers /v1/people{dn}, which adds the number of its
- * entries and all else that would be affected if it left. */
+ * entries, its tokens and all else that would be affected if it left. */
 #include "base/limits.h"
 #include "conf/directory/index/gateway.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/mailbox/entry_counts.h"
 #include "management/people/people.h"
+#include "management/tokens/tokens.h"
 
 enum { NAMED_AT_MOST = 1000, WORK_OF_MAPPING = 16 };
 
@@ -233,16 +234,47 @@ static void clear(void *ctx)
     json_decref(q->json);
 }
 
+static bool is_token_of(const json_t *token, const struct conf_object *mailbox)
+{
+    JSON_FOR(item, json_object_get(token, "mailboxes")) {
+        if (x4_json_text_is(item, "mailbox", mailbox->dn))
+            return true;
+    }
+    return false;
+}
+
+static int add_tokens(struct store *reader, struct person_request *q)
+{
+    json_t *all = json_array(), *own = json_array();
+    int error = tokens_read(reader, q->people.directory, q->people.now_ms, all);
+
+    JSON_FOR(token, all) {
+        if (is_token_of(token, q->person) && json_array_append(own, token))
+            error = X4_ENOMEM;
+    }
+    if (!error && json_array_size(own) && json_object_set(q->json, "tokens", own))
+        error = X4_ENOMEM;
+    json_decref(all);
+    json_decref(own);
+    return error;
+}
+
+static int describe(struct store *reader, struct person_request *q)
+{
+    q->json = person_json(&q->people, q->person);
+    if (json_object_set_new(q->json, "named-in",
+                            references_json(&q->people, q->person, add_if_other)))
+        return X4_ENOMEM;
+    return q->person->class_->id == CONF_MAILBOX ? add_tokens(reader, q) : X4_OK;
+}
+
 static int read_some(struct store *reader, void *ctx)
 {
     struct person_request *q = ctx;
+    const int error = q->json ? X4_OK : describe(reader, q);
 
-    if (!q->json) {
-        q->json = person_json(&q->people, q->person);
-        if (json_object_set_new(q->json, "named-in",
-                                references_json(&q->people, q->person, add_if_other)))
-            return X4_ENOMEM;
-    }
+    if (error)
+        return error;
     return q->entries.count ? entry_counts_read(&q->entries, reader) : X4_OK;
 }
 

@@ -51,6 +51,30 @@ def test_a_token_is_shown_once_audited_and_revoked_for_good(console):
     mta.start()
 
 
+def test_a_mailbox_shows_its_tokens_and_says_that_they_outlast_its_access(console):
+    mta = console.mta
+    erp = Application.create(console, 'erp', 'ann')
+    mta.ctl('rename', 'ann', 'anna')
+    assert re.search(r'API tokens +erp\n', mta.run('people', 'anna')[1])
+    anna = Api(mta).get('/v1/people' + mta.place.mailbox('anna'))
+    assert [token['name'] for token in anna['tokens']] == ['erp']
+    assert 'tokens' not in mta.ctl('people', 'bob')
+
+    def warns(*words, **options):
+        status, _, error = mta.run(*words, **options)
+        assert status == 0, error
+        return 'the API token erp still works' in error
+
+    assert warns('set', 'anna', 'access=none'), 'also if nothing changes'
+    assert warns('user', 'password', 'anna', '--access', 'none', text_input=b'long enough\n')
+    assert not warns('set', 'anna', 'access=p7')
+    assert warns('set', 'anna', 'access=')
+    assert erp.ask('GET', 'inbox').status == 200
+    assert not warns('set', 'bob', 'access=none')
+    assert not warns('set', 'anna', 'access=none', 'enabled=false')
+    assert erp.ask('GET', 'inbox').status != 200
+
+
 def test_creating_needs_both_rights_the_password_and_valid_fields(console):
     body = {'name': 'erp', 'mailboxes': ['ann']}
     for person, error in (('role=operator; contents=yes', 'denied'), ('role=administrator', 'denied'),

@@ -70,6 +70,11 @@ declare namespace Api {
      * only when a single recipient is requested.
      */
     'named-in'?: { items: Naming[]; count: Integer };
+    /**
+     * The tokens of applications, to which `access` does not apply. Present only when a single
+     * mailbox is requested, and it has tokens.
+     */
+    tokens?: Token[];
     /** The number of entries. Present only when a single mailbox is requested. */
     entries?: Integer;
     unread?: Integer;

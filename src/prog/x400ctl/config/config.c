@@ -97,11 +97,11 @@ static void show_object(const json_t *json)
     table_end(&table, "");
 }
 
-struct request object_request(struct ctl *ctl, const char *method, const json_t *attributes)
+struct request object_request(struct ctl *ctl)
 {
-    struct request r = request_begin(ctl, method, "/v1/objects");
+    struct request r = request_begin(ctl, "GET", "/v1/objects");
 
-    request_append_dn(&r, NULL, resolve_best(ctl, ctl->args.word[0], attributes, &r.status));
+    request_append_dn(&r, NULL, resolve_best(ctl, ctl->args.word[0], NULL, &r.status));
     return r;
 }
 
@@ -114,7 +114,7 @@ int cmd_show(struct ctl *ctl)
         request_add_option(&r, "class");
         return request_show(&r, show_names);
     }
-    r = object_request(ctl, "GET", NULL);
+    r = object_request(ctl);
     request_add(&r, "effective", ctl->json ? NULL : "1");
     if (request_send(&r))
         print_result(ctl, ctl->json ? json_object_get(r.json, "object") : r.json, show_object);

@@ -25,13 +25,15 @@ const char *access_in_words(const char *access);
 
 /* Prints the API's Person type in human-readable form. */
 void show_person(const json_t *person);
+/* Called after access=none, which an operator may expect to lock out applications too. */
+void warn_of_working_tokens(struct ctl *ctl, const char *mailbox);
 command_fn cmd_member;
 
 /* Reads a password from the first line of a file, or prompts for it if file is NULL. Returns a new
  * string, or NULL after printing an error. */
 json_t *read_password_from(const char *file, const char *question);
-/* Begins a request for the object named by the command's first argument. */
-struct request object_request(struct ctl *ctl, const char *method, const json_t *attributes);
+/* Begins a GET request for the object named by the command's first argument. */
+struct request object_request(struct ctl *ctl);
 /* Parses the ATTRIBUTE=VALUE arguments, starting at index "first", into an object that ctl owns. On
  * failure, prints an error, sets *status and returns NULL. */
 json_t *read_assignments(struct ctl *ctl, size_t first, int *status);

@@ -209,6 +209,33 @@ static void say_some(const json_t *some, const char *label, item_fn *put, struct
         report_truncation(0, "references", "use --json, or search the output of x400ctl export");
 }
 
+static void say_tokens(const json_t *person, struct buf *s)
+{
+    JSON_FOR_AT(i, token, json_object_get(person, "tokens")) {
+        buf_printf(s, "%s%s", i ? ", " : "", x4_json_text_or(token, "name", ""));
+        if (!x4_json_text_is(token, "state", "active"))
+            buf_printf(s, " (%s)", x4_json_text_or(token, "state", ""));
+    }
+    say("API tokens", s);
+}
+
+void warn_of_working_tokens(struct ctl *ctl, const char *mailbox)
+{
+    const json_t *person = fetch(ctl, "/v1/people", mailbox, NULL);
+
+    if (!x4_json_flag(person, "enabled"))
+        return;
+    JSON_FOR(token, json_object_get(person, "tokens")) {
+        const char *name = x4_json_text_or(token, "name", "");
+
+        if (x4_json_text_is(token, "state", "active"))
+            complain(0,
+                     "warning: the API token %s still works, because access applies only to P3 "
+                     "and P7; to revoke it, run: x400ctl token revoke %s",
+                     name, name);
+    }
+}
+
 void show_person(const json_t *person)
 {
     struct buf s;
@@ -219,6 +246,7 @@ void show_person(const json_t *person)
     if (x4_json_text(person, "access"))
         print_fact("Access", "%s%s", access_in_words(x4_json_text(person, "access")),
                    x4_json_flag(person, "has-password") ? "" : ", but no password is set");
+    say_tokens(person, &s);
     say_absence(person, &s);
     say_some(json_object_get(person, "member-of"), "Member of", put_membership, &s);
     say_some(json_object_get(person, "deputy-of"), "Deputy of", put_represented, &s);

@@ -178,7 +178,7 @@ static void show_allowed(const json_t *list)
 /* Lists the attributes that can be set on the object named on the command line. */
 static int list_attributes(struct ctl *ctl)
 {
-    struct request r = object_request(ctl, "GET", NULL);
+    struct request r = object_request(ctl);
     const json_t *object = request_send(&r) ? json_object_get(r.json, "object") : NULL;
     const struct conf_class *class_ = conf_class_find(x4_json_text_or(object, "class", ""));
 
@@ -212,9 +212,17 @@ json_t *read_assignments(struct ctl *ctl, size_t first, int *status)
     return *status == EXIT_DONE ? changes : NULL;
 }
 
+/* An empty value resets the attribute to its default, which is none. */
+static bool removes_access(const json_t *changes)
+{
+    return json_is_null(json_object_get(changes, "access")) ||
+           slice_eq_nocase(slice_str(x4_json_text(changes, "access")), SLICE_LIT("none"));
+}
+
 int cmd_set(struct ctl *ctl)
 {
     struct request r;
+    const char *dn;
     json_t *changes;
     int status;
 
@@ -223,9 +231,14 @@ int cmd_set(struct ctl *ctl)
     changes = read_assignments(ctl, 1, &status);
     if (!changes)
         return status;
-    r = object_request(ctl, "PATCH", changes);
+    r = request_begin(ctl, "PATCH", "/v1/objects");
+    dn = resolve_best(ctl, ctl->args.word[0], changes, &r.status);
+    request_append_dn(&r, NULL, dn);
     request_set_json(&r, json_incref(changes));
-    return send_change(&r);
+    status = send_change(&r);
+    if (status == EXIT_DONE && removes_access(changes))
+        warn_of_working_tokens(ctl, dn);
+    return status;
 }
 
 /* The dry run of "connector enable" and "connector disable", which set the attribute enabled. */

@@ -207,6 +207,7 @@ int cmd_user_password(struct ctl *ctl)
     struct request r = request_begin(ctl, "POST", "/v1/people");
     const char *mailbox = resolve(ctl, "mailbox", ctl->args.word[0], &r.status);
     json_t *password = mailbox ? read_password() : NULL;
+    const char *access = args_option(&ctl->args, "access");
 
     if (mailbox && !password)
         r.status = EXIT_USAGE;
@@ -214,10 +215,11 @@ int cmd_user_password(struct ctl *ctl)
         return request_end(&r);
     request_append_dn(&r, NULL, mailbox);
     buf_text(&r.target, "/password");
-    request_set_json(&r, json_pack("{s:o, s:s*}", "password", password, "access",
-                                   args_option(&ctl->args, "access")));
+    request_set_json(&r, json_pack("{s:o, s:s*}", "password", password, "access", access));
     if (request_change(&r, show_password_set) && !ctl->json && !args_option(&ctl->args, "dry-run"))
         print_user_agent_settings(ctl, mailbox);
+    if (r.status == EXIT_DONE && access && strcmp(access, "none") == 0)
+        warn_of_working_tokens(ctl, mailbox);
     return request_end(&r);
 }
 

@@ -3,7 +3,7 @@
 import { useState } from 'preact/hooks';
 import { call, type ApiError } from '../../api';
 import { shellCommand } from '../../text';
-import { Button, Dialog, Section, SelectField, TextField } from '../../ui';
+import { Button, Dialog, Section, SelectField, Text, TextField } from '../../ui';
 import { Review } from '../changes/review';
 import { fieldErrors } from '../directory/draft';
 import { BoundUsers } from './bound-users';
@@ -49,6 +49,18 @@ function ReviewAccess({
   );
 }
 
+/** Applications use the mail API, so they are not affected by the access of user agents. */
+function WorkingTokens({ person }: Pick<Props, 'person'>) {
+  const active = person.tokens?.filter(({ state }) => state === 'active') ?? [];
+  if (!person.enabled || !active.length) return null;
+  return (
+    <p>
+      API tokens work even without P3 and P7 access, until you <a href="/accounts">revoke them</a>:{' '}
+      <Text>{active.map(({ name }) => name).join(', ')}</Text>
+    </p>
+  );
+}
+
 function AccessDialog({ person, onClose }: Props) {
   const [access, setAccess] = useState(person.access ?? 'both');
   const [password, setPassword] = useState('');
@@ -89,6 +101,7 @@ function AccessDialog({ person, onClose }: Props) {
       />
       <TextField label="Confirm password" {...secret} value={again} onChange={setAgain} />
       <SelectField label="Access" value={access} options={ACCESS} onChange={setAccess} />
+      {access === 'none' && <WorkingTokens person={person} />}
     </Dialog>
   );
 }
@@ -116,6 +129,7 @@ export function Access({ person }: { person: Api.Person }) {
           <BoundUsers mailbox={person.dn} />
         </>
       )}
+      <WorkingTokens person={person} />
       {open && <AccessDialog person={person} onClose={() => setOpen(false)} />}
     </Section>
   );
