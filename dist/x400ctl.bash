@@ -11,13 +11,19 @@ _x400ctl_names() { # [CLASS]
         sed -n 's|^ *"/[^"]*=\([^"=\\]*\)": {.*|\1|p' | tr ' ' '-'
 }
 
+_x400ctl_recipients() {
+    _x400ctl_names mailbox
+    _x400ctl_names list
+    _x400ctl_names contact
+}
+
 # What stands for a placeholder of the help, one word a line.
 _x400ctl_values() { # PLACEHOLDER DOC
     case $1 in
     CONNECTOR*) _x400ctl_names connector ;;
     MAILBOX) _x400ctl_names mailbox ;;
     LIST) _x400ctl_names list ;;
-    WHO*) _x400ctl_names mailbox ;;
+    WHO* | ADDRESS) _x400ctl_recipients ;;
     GATEWAY) _x400ctl_names gateway ;;
     NAME) _x400ctl_names ;;
     CLASS) # The complaint about a wrong class lists all.
@@ -32,28 +38,33 @@ _x400ctl_values() { # PLACEHOLDER DOC
     esac
 }
 
+# Prints the lines of its input that complete a word. Not compgen -W, which would run a $(command) in a name.
+# x400ctl takes a name in any case and with blanks, so what was typed can stay as it is.
+_x400ctl_matches() { # CURRENT
+    local value typed=${1// /-}
+
+    while IFS= read -r value; do
+        # shellcheck disable=SC2059 # the format is %q or %s
+        [[ ${value,,} == "${typed,,}"* ]] && printf "$quoting\n" "$1${value:${#1}}"
+    done
+}
+
 _x400ctl_reply() { # PLACEHOLDER DOC CURRENT
     if [[ $1 == FILE || $1 == PATH ]]; then
         compopt -o filenames 2>/dev/null
         wants_file=yes
         mapfile -t COMPREPLY < <(compgen -f -- "$3")
     else
-        # Not compgen -W, which would run a $(command) in a name.
-        # x400ctl takes a name in any case and with blanks, so what was typed can stay as it is.
-        local value typed=${3// /-}
-        while IFS= read -r value; do
-            # shellcheck disable=SC2059 # the format is %q or %s
-            [[ ${value,,} == "${typed,,}"* ]] && COMPREPLY+=("$(printf "$quoting" "$3${value:${#3}}")")
-        done < <(_x400ctl_values "$1" "$2")
+        mapfile -t COMPREPLY < <(_x400ctl_values "$1" "$2" | _x400ctl_matches "$3")
     fi
 }
 
-# Attributes of the object that is set, or the choices of the one whose "=" has been typed. Bash takes
+# Attributes of the object that is set, or the values of the one whose "=" has been typed. Bash takes
 # the "=" for a word of its own, unless COMP_WORDBREAKS lacks it.
-_x400ctl_assignment() { # OBJECT CURRENT
+_x400ctl_assignment() { # OBJECT CURRENT [CLASS]
     local attributes attribute='' current=$2 typed='' name value choices=''
 
-    attributes=$("${_x400ctl[@]}" set "$1" 2>/dev/null | sed 1d)
+    attributes=$("${_x400ctl[@]}" set "$1" ${3:+--class "$3"} 2>/dev/null | sed 1d)
     if [[ $current == = ]]; then
         attribute=${COMP_WORDS[COMP_CWORD - 1]}
         current=''
@@ -71,18 +82,22 @@ _x400ctl_assignment() { # OBJECT CURRENT
     fi
     # "always, never or remote-initiated"; a range or a type of value has no choices
     while read -r name value; do
-        [[ $name == "$attribute" ]] && choices=${value%%  *}
+        [[ $name == "${attribute%[+-]}" ]] && choices=${value%%  *}
     done <<<"$attributes"
-    [[ $choices == *' or '* ]] || return
-    mapfile -t COMPREPLY < <(compgen -P "$typed" -W "$(sed 's/, / /g; s/ or / /' <<<"$choices")" \
-        -- "$current")
+    case $choices in
+    recipient | 'list of recipients' | 'list of senders') _x400ctl_reply WHO '' "$current" ;;
+    'name of object') # "stack", "dead-letter-mailbox": the last word is the class.
+        mapfile -t COMPREPLY < <(_x400ctl_names "${attribute##*-}" | _x400ctl_matches "$current") ;;
+    *' or '*) mapfile -t COMPREPLY < <(compgen -W "$(sed 's/, / /g; s/ or / /' <<<"$choices")" -- "$current") ;;
+    esac
+    COMPREPLY=("${COMPREPLY[@]/#/$typed}")
 }
 
 # Fills COMPREPLY. Its caller has the variables command, help, quoting and wants_file.
 _x400ctl_find() {
     local current=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD - 1]}
     local -a words=() usage=() _x400ctl=("${COMP_WORDS[0]}")
-    local commands word line i taken=1
+    local commands word line i taken=1 class=''
 
     help=$("${_x400ctl[@]}" --help 2>/dev/null)
     commands=$(sed -n '/^commands:/,/^options of/s/^  \([a-z-]* \{0,1\}[a-z-]*\).*/\1/p' <<<"$help" |
@@ -90,7 +105,8 @@ _x400ctl_find() {
     for ((i = 1; i < COMP_CWORD; i++)); do
         word=${COMP_WORDS[i]}
         [[ $word == --socket ]] && _x400ctl+=(--socket "${COMP_WORDS[i + 1]}")
-        [[ $word == -* || ${COMP_WORDS[i - 1]} == --socket ]] || words+=("$word")
+        [[ $word == --class ]] && class=${COMP_WORDS[i + 1]}
+        [[ $word == -* || ${COMP_WORDS[i - 1]} =~ ^--(socket|class)$ ]] || words+=("$word")
     done
     COMPREPLY=()
     [[ ${words[0]-} == help ]] && words=("${words[@]:1}")
@@ -125,7 +141,7 @@ _x400ctl_find() {
         return
     fi
     if [[ $command == set && ${#words[@]} -gt 1 ]]; then
-        _x400ctl_assignment "${words[1]}" "$current"
+        _x400ctl_assignment "${words[1]}" "$current" "$class"
         return
     fi
     # The placeholder of this argument; the last one may stand for many.
@@ -133,6 +149,12 @@ _x400ctl_find() {
         <<<"$help")
     i=$((${#words[@]} - taken))
     ((${#usage[@]} > 0 && i >= ${#usage[@]})) && i=$((${#usage[@]} - 1))
+    if [[ $command == 'add '* && ${usage[i]-} == ATTRIBUTE=VALUE ]]; then
+        # The new object has the same attributes as any other of its class.
+        class=${command#add }
+        _x400ctl_assignment "$(_x400ctl_names "$class" | sed 1q)" "$current" "$class"
+        return
+    fi
     _x400ctl_reply "${usage[i]-}" '' "$current"
 }
 

@@ -383,6 +383,10 @@ COMPLETIONS = [
     (['set', 'to-paris', 'enabled', '=', 'no', 'schedule', '=', 'r'], 'remote-initiated'),
     (['set', 'to-paris', 'schedule=n'], 'schedule=never'),
     (['set', 'to-paris', 'window-size', '='], ''),
+    (['send', '--from', 'ann', '--to', 'a'], 'ann'), (['route', 'b'], 'bob'),
+    (['set', 'ann', 'deputy', '=', 'b'], 'bob'), (['set', 'ann', 'deputy=b'], 'deputy=bob'),
+    (['set', '--class', 'mailbox', 'ann', 'deputy=b'], 'deputy=bob'),
+    (['add', 'mailbox', 'cy', 'deputy', '=', 'b'], 'bob'), (['set', 'to-paris', 'stack', '='], 'TCP'),
 ]
 
 

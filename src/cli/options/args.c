@@ -21,6 +21,22 @@ static const struct option_spec *find_option(const struct option_spec *options, 
     return NULL;
 }
 
+bool args_takes_value(const struct program *program, const char *command, const char *argument)
+{
+    const struct option_spec *spec;
+    const char *name;
+
+    if (strncmp(argument, "--", 2) != 0)
+        return false;
+    name = argument + 2;
+    spec = find_option(program->global_options, SIZE_MAX, name, strlen(name));
+    for (const struct command *c = program->commands; !spec && c->name; c++) {
+        if (strcmp(c->name, command) == 0)
+            spec = find_option(c->option, COMMAND_OPTIONS, name, strlen(name));
+    }
+    return spec && spec->argument;
+}
+
 /* Other commands name their subject first, so people also type "mailbox add". But "list add" alone
  * asks for a list of that name. */
 static const struct command *find_reversed_add(const struct args *args)

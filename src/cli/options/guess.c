@@ -8,6 +8,8 @@
 #include "cli/output/answer.h"
 #include "os/terminal/terminal.h"
 
+#include <string.h>
+
 enum { CORRECTION_MAX = 1024 };
 
 /* Returns the noun if the first two words are a verb and a noun of the guess, or else NULL. */
@@ -25,22 +27,42 @@ static const char *find_noun(const struct args *args, const struct guess *guess)
     return NULL;
 }
 
+static bool is_positional(const struct args *args, const struct guess *guess, char **argument)
+{
+    return strncmp(*argument, "--", 2) != 0 &&
+           !args_takes_value(args->program, guess->command, argument[-1]);
+}
+
 /* All other arguments are kept, because without --dry-run or --socket the pasted line would do
  * something else. noun is NULL if the guess has only a verb. */
 static void put_correction(const struct args *args, const struct guess *guess, const char *noun,
                            struct buf *out)
 {
+    struct buf words;
+
+    buf_init(&words, CORRECTION_MAX);
     for (char **argument = args->argv + 1; *argument; argument++) {
+        if (noun && *argument == args->word[1])
+            continue;
         if (*argument == args->word[0]) {
             buf_printf(out, " %s", guess->command);
             if (guess->appends_noun && noun)
                 put_shell_word(noun, out);
-        } else if (!noun || *argument != args->word[1]) {
+        } else if (guess->words_option && is_positional(args, guess, argument)) {
+            buf_printf(&words, "%s%s", words.len ? " " : "", *argument);
+        } else {
             put_shell_word(*argument, out);
         }
     }
+    if (!buf_cstr(&words)) {
+        out->error = words.error;
+    } else if (words.len) {
+        put_shell_word(guess->words_option, out);
+        put_shell_word(buf_cstr(&words), out);
+    }
     if (guess->last_argument)
         put_shell_word(guess->last_argument, out);
+    buf_free(&words);
 }
 
 /* Does not use complain(), which would rewrite addresses after they have been quoted. */
@@ -50,11 +72,16 @@ static bool print_correction(const struct args *args, const struct guess *guess,
     bool fits;
 
     buf_init(&line, CORRECTION_MAX);
-    put_correction(args, guess, noun, &line);
+    if (guess->advice) {
+        buf_text(&line, guess->advice);
+    } else {
+        buf_printf(&line, "use: %s", program_name);
+        put_correction(args, guess, noun, &line);
+    }
     fits = buf_cstr(&line) != NULL;
     if (fits)
-        terminal_error("%s: %s%s%s: no such command; use: %s%s", program_name, args->word[0],
-                       noun ? " " : "", noun ? args->word[1] : "", program_name, buf_cstr(&line));
+        terminal_error("%s: %s%s%s: no such command; %s", program_name, args->word[0],
+                       noun ? " " : "", noun ? args->word[1] : "", buf_cstr(&line));
     buf_free(&line);
     return fits;
 }

@@ -225,6 +225,19 @@ static void put_meant(const struct args *args, const char *typed, struct buf *ou
     buf_free(&words);
 }
 
+/* Prints on standard error, because a script that omits the command has made a mistake. */
+static void refuse_no_command(const struct program *program)
+{
+    if (!program->everyday) {
+        complain(0, "no command specified; see %s --help", program_name);
+        return;
+    }
+    fprintf(stderr, "usage: %s [options] COMMAND ...\n\nEveryday commands:\n%s\n", program_name,
+            program->everyday);
+    fprintf(stderr, "%s help lists all commands, and %s help COMMAND describes one.\n",
+            program_name, program_name);
+}
+
 bool help_refuse_command(const struct args *args)
 {
     const char *typed = args->word_count ? args->word[0] : NULL;
@@ -236,7 +249,7 @@ bool help_refuse_command(const struct args *args)
     if (typed)
         put_meant(args, typed, &meant);
     if (!typed)
-        complain(0, "no command specified; see %s --help", program_name);
+        refuse_no_command(args->program);
     else if (is_family(args, typed))
         refuse_member(args, typed, args->word_count > 1 ? args->word[1] : NULL);
     else if (meant.len)

@@ -29,6 +29,8 @@ struct guess {
     const char *command;       /* replaces the verb and the noun */
     bool appends_noun;         /* The noun follows the command, as in "delete --class rule". */
     const char *last_argument; /* added at the end of the line; may be NULL */
+    const char *words_option;  /* if set, the positional arguments become this option's value */
+    const char *advice;        /* printed instead if no single command is equivalent */
 };
 
 struct program {
@@ -38,6 +40,7 @@ struct program {
     const char *examples;                     /* lines for the help */
     const struct synonym *synonyms;           /* optional; terminated by an empty entry */
     const struct guess *guesses;              /* likewise; the first match applies */
+    const char *everyday;                     /* optional; lines to show if no command is given */
 };
 
 enum { ARGS_MAX = 4096 };
@@ -72,6 +75,8 @@ struct command {
  * arguments may be mixed, "--" ends the options, and global options are accepted anywhere.
  * args->command is NULL if the help or the version was printed. */
 bool args_parse(struct args *args, const struct program *program, int argc, char **argv);
+/* Returns true if the argument is an option of this command that takes the next one as value. */
+bool args_takes_value(const struct program *program, const char *command, const char *argument);
 /* Returns the second word of the command's name, which distinguishes commands that share a
  * function. */
 const char *args_verb(const struct args *args);

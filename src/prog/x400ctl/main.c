@@ -41,12 +41,25 @@ static const char examples[] = "  $ x400ctl status\n"
                                "  $ x400ctl track --from ann --since -1h\n"
                                "  $ x400ctl ping to-paris\n";
 
+static const char everyday[] =
+    "  status               Show whether mail is flowing, and the active alerts\n"
+    "  track                Find a message and show its delivery status\n"
+    "  queue list           List the queued mail\n"
+    "  events               Show the event log\n"
+    "  ping CONNECTOR       Test the connection to a partner\n"
+    "  route ADDRESS        Show where mail for a name or address would go\n"
+    "  people [NAME]        List mailboxes, lists and contacts, or show one\n"
+    "  add mailbox NAME     Create a mailbox\n"
+    "  show [NAME]          List the configuration objects, or show one\n"
+    "  set NAME ATTR=VALUE  Change a setting\n";
+
 static char remains[] = "remains", orphans[] = "orphans"; /* not const, like the words of argv */
 static const struct synonym synonyms[] = {{remains, orphans}, {NULL, NULL}};
 
-#define CLASSES "rule|connector|mailbox|list|contact|alias|gateway|stack|account"
-#define DELETE  "delete|del|remove|rm"
-#define LIST    "list|ls|get|show"
+#define CLASSES      "rule|connector|mailbox|list|contact|alias|gateway|stack|account"
+#define DELETE       "delete|del|remove|rm"
+#define LIST         "list|ls|get|show"
+#define RETRY_ADVICE "to retry a failed connection now, run: x400ctl connector open CONNECTOR"
 
 static const struct guess guesses[] = {
     {"list|ls", "rule", "rules"},
@@ -62,15 +75,33 @@ static const struct guess guesses[] = {
     {"disable", "rule", "set --class rule", .last_argument = "enabled=false"},
     {"create|new", "rule|connector|mailbox|list|contact|alias|gateway", "add",
      .appends_noun = true},
+    {DELETE, "member", "member remove"},
+    {DELETE, "token", "token revoke"},
+    {"test", "connector", "ping"},
+    {"flush|retry|run", "queue", .advice = RETRY_ADVICE},
+    {"flush|retry", NULL, .advice = RETRY_ADVICE},
     {"get", NULL, "show"},
-    {"search|grep", NULL, "track"},
+    {"del|remove|rm", NULL, "delete"},
+    {"create|new", NULL, .advice = "see x400ctl help add"},
+    {"test", NULL,
+     .advice = "to test a connector, run: x400ctl ping CONNECTOR; "
+               "to test an address, run: x400ctl route ADDRESS"},
+    {"search|grep|find", NULL, "track", .words_option = "--filter"},
+    {"log|logs|tail", NULL, .advice = "use x400ctl events, or x400ctl events --follow"},
+    {"passwd|password", NULL, "user password"},
+    {"undo|revert|rollback", NULL,
+     .advice = "find the change with x400ctl revisions, then run: "
+               "x400ctl revision revert REVISION"},
+    {"start|stop|restart", NULL,
+     .advice = "use systemctl for the service x400d, or x400ctl connector enable or disable for "
+               "a connector"},
     {"bounces", NULL, "track --filter outcome:bounced"},
     {"mailq", NULL, "queue list"},
     {NULL},
 };
 
-static const struct program x400ctl = {commands, global_options, headings,
-                                       examples, synonyms,       guesses};
+static const struct program x400ctl = {commands, global_options, headings, examples,
+                                       synonyms, guesses,        everyday};
 
 /* A site without tables is asked only once, and a long list is not held up for ever. */
 static const char *ask_user_letters(void *ctl, const char *address)

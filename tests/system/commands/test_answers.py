@@ -149,6 +149,12 @@ def test_a_peer_that_is_down(world):
                                          ('queue --all hold', 'options must come after the command'),
                                          ('mailbox delete ann 1 --al', 'unknown option --al'),
                                          ('delete ann bob', 'usage: x400ctl delete NAME'),
+                                         ('queue flush', 'x400ctl connector open CONNECTOR'),
+                                         ('test', 'x400ctl ping CONNECTOR'), ('stop', 'systemctl'),
+                                         ('undo', 'x400ctl revision revert'), ('create', 'help add'),
+                                         ('logs -f', 'x400ctl events --follow'),
+                                         ('passwd ann', 'use: x400ctl user password ann\n'),
+                                         ('remove member sales ann', 'x400ctl member remove sales ann\n'),
                                          ('probe --from S=a;C=GB', 'at least one --to is required')])
 def test_a_mistake_gets_a_hint(typed, hint):
     done = subprocess.run([X400CTL, *typed.split()], capture_output=True, text=True, timeout=HANGS,
@@ -165,6 +171,9 @@ def test_a_guessed_command_leads_to_a_line_that_works(world):
             ('rule list', 'rules'), ('get', 'show'), ('get --class rule', 'show --class rule'),
             ('get ann', 'show ann'), ('contact list', 'show --class contact'), ('mailq', 'queue list'),
             ('search --to nobody', 'track --to nobody'), ('bounces', 'track --filter outcome:bounced'),
+            ('search nobody', 'track --filter nobody'),
+            ('find ann --since -1h --all nobody', "track --since -1h --all --filter 'ann nobody'"),
+            ('remove ann --dry-run', 'delete ann --dry-run'),
             ('get connectors', 'connector list'), ('create mailbox cy', 'add mailbox cy'),
             ('mailbox rename cy di', 'rename --class mailbox cy di'),
             ('show rule to-paris', 'show --class rule to-paris'),
@@ -176,6 +185,19 @@ def test_a_guessed_command_leads_to_a_line_that_works(world):
         assert error.endswith(f': no such command; use: x400ctl --socket {london.socket} {correct}\n')
         assert london.run(*shlex.split(correct))[0] == 0, correct
     assert 'to paris' in london.run('connector', 'list')[1] and 'to paris' not in london.run('rules')[1]
+    assert 'nobody' in london.run('track', '--filter', 'ann nobody')[1]
+
+
+def test_without_a_command_the_everyday_commands_are_shown():
+    done = subprocess.run([X400CTL], capture_output=True, text=True, timeout=HANGS, check=False)
+    assert (done.returncode, done.stdout) == (2, '')
+    lines = done.stderr.splitlines()
+    assert len(lines) < 20 and max(map(len, lines)) <= 80 and 'x400ctl help lists all' in lines[-1]
+    commands = re.findall(r'(?m)^  ([a-z]+(?: [a-z]+)?) ', done.stderr)
+    assert len(commands) == 10
+    for command in commands:
+        usage = subprocess.check_output([X400CTL, 'help', *command.split()], text=True, timeout=HANGS)
+        assert usage.startswith(f'usage: x400ctl {command} ')
 
 
 def test_descriptions_below_one_heading_begin_in_one_column():

@@ -313,7 +313,6 @@ static const struct {
     const char *word[6];
     const char *error;
 } wrong_lines[] = {
-    {{NULL}, "x400ctl: no command specified; see x400ctl --help\n"},
     {{"frobnicate"}, "x400ctl: frobnicate: no such command; see x400ctl --help\n"},
     {{"queue"},
      "x400ctl: queue: no such command; available queue commands: list, show, export, hold, "
