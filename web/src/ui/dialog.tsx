@@ -3,6 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { asApiError, isCancelled, type ApiError } from '../api';
 import { Button, type ButtonProps } from './button';
+import { holdFocus } from './focus';
 import { ErrorNotice } from './loaded';
 import { Text } from './values';
 
@@ -27,7 +28,10 @@ export function Modal({ title, onClose, children, light, class: name }: ModalPro
       .map((selector) => dialog?.querySelector<HTMLElement>(selector))
       .find(Boolean)
       ?.focus();
-    return () => dialog?.close();
+    return () => {
+      dialog?.close();
+      holdFocus();
+    };
   }, []);
   function closed() {
     if (!element.current) return;

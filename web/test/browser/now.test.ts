@@ -237,7 +237,7 @@ test('job: a night with the peer down', async (world) => {
   await otto.sees(otto.role('heading', 'Mail to Paris is stopped'));
   await otto.sees(/^2 messages queued, oldest/);
   await until('the title counts it', async () => (await otto.page.title()).includes('(1)'));
-  await otto.click('Try now');
+  await otto.click('Retry');
   const failures = async () =>
     (await london.ctl<unknown[]>('events', '--filter', 'number:289')).length;
   await until('it has tried again', async () => (await failures()) === 2);

@@ -4,7 +4,7 @@ import { test } from '../harness';
 
 const PHONE = { width: 390, height: 660 };
 
-test('Track, Events and Queues show the essentials on a phone', async (world) => {
+test('Track, Events, Queues and the connectors show the essentials on a phone', async (world) => {
   const { london, paris, admin } = await world.pair();
   await paris.stop();
   await london.send(paris.user('bob'), `Invoice ${'4711'.repeat(20)}`);
@@ -28,5 +28,11 @@ test('Track, Events and Queues show the essentials on a phone', async (world) =>
     await otto.click(otto.row(row));
     await otto.sees(detail);
     await assertFits(`the detail of ${path}`);
+  }
+  for (const path of ['/connectors', '/now']) {
+    await otto.open(path);
+    await otto.sees(otto.row(/to Paris.*1 queued.*Inbound.*Outbound.*PARIS cannot be reached/));
+    await assertFits(path);
+    await otto.check(`phone-${path.slice(1)}`);
   }
 });

@@ -167,11 +167,11 @@ test('a viewer reads a long queue to its end, and can order nothing', async (wor
   await vera.sees('unknown field conector');
 });
 
-test('Try now opens the failed connectors of the messages that match', async (world) => {
+test('Retry opens the failed connectors of the messages that match', async (world) => {
   const { london, paris, admin } = await world.pair(STILL);
   await london.send(paris.user('bob'));
   const otto = await world.signIn(admin, 'otto', '/queue?q=to:eva');
-  await otto.click('Try now');
+  await otto.click('Retry');
   await otto.sees('None of these messages is waiting');
   await paris.start();
   await otto.click('Show all');

@@ -12,6 +12,7 @@ test('a rule is created, moved up, and shown with a route', async (world) => {
   await london.ctl('add', 'rule', 'Block', 'from:"S=Spam; P=BISTRO",*@example.org', '--reject');
 
   await ada.click('New rule');
+  await ada.sees(ada.link('Mail rules').and(ada.page.locator('[aria-current=page]')));
   await ada.type('Inspect', ada.role('textbox', 'Name'));
   await ada.type('to:anne', ada.role('textbox', /^Condition/));
   await ada.click(ada.role('radio', /^hold/i));
@@ -27,9 +28,12 @@ test('a rule is created, moved up, and shown with a route', async (world) => {
 
   const rules = ada.role('list', 'Mail rules');
   await ada.sees(rules.filter({ hasText: /Block.*Inspect.*If to:ann then hold/ }));
-  await ada.click(rules.getByRole('button', { name: 'Move up' }).last());
+  await ada.focusIsOn(ada.role('main'));
+  const moveUp = rules.getByRole('listitem').filter({ hasText: 'Inspect' }).getByRole('button');
+  await ada.click(moveUp);
   await ada.click('Apply');
   await ada.sees(rules.filter({ hasText: /Catch-all.*disabled.*Inspect.*Block/ }));
+  await ada.focusIsOn(moveUp);
   await ada.check('rules');
   await ada.open('/route?to=ann');
   await ada.sees(/Rule Inspect applies: hold/);

@@ -43,6 +43,36 @@ test('job: a stack, a mailbox and the first message from First steps', async (wo
   await ada.sees('The Track page shows its delivery status.');
 });
 
+test('a mailbox is created on Mailboxes, and Apply keeps the keyboard focus', async (world) => {
+  const london = await (await world.mta('London')).start();
+  const ada = await world.signIn(await world.console(london), 'ada', '/mailboxes');
+  await ada.click('New mailbox');
+  await ada.type('ann');
+  await ada.press('Enter');
+  await ada.sees(/already exists/);
+  await ada.type('Cy Young');
+  await ada.sees(/G=Cy; S=Young/);
+  await ada.press('Enter');
+  await ada.click('Apply');
+  await ada.sees(ada.row('Cy Young'));
+  await ada.focusIsOn(ada.button('New mailbox'));
+
+  await london.ctl('token', 'create', 'erp', 'Cy Young');
+  await ada.open(`/people${london.mailbox('Cy Young')}`);
+  await ada.sees(/API tokens work even without P3 and P7 access.*erp/);
+  await ada.check('person-tokens');
+
+  await ada.open('/settings');
+  await ada.click(/^Server/);
+  const limit = ada.page.locator('#message-size-limit');
+  await ada.type('900', limit);
+  await ada.press('Enter');
+  await ada.click('Apply');
+  await ada.sees('Applied');
+  await ada.seesNo('1 unsaved change');
+  await ada.focusIsOn(limit);
+});
+
 test('a connector from the sheet of a partner', async (world) => {
   const [london, paris] = [await world.mta('London'), await world.mta('Paris')];
   await paris.connect(london).start();

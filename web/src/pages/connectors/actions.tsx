@@ -229,7 +229,7 @@ export function ConnectorActions(props: {
         {label('Test', all)}
       </Button>
       <Button {...common} title="Skip the retry delay" onClick={() => act('open', all)}>
-        {label('Try', all)} now
+        {label('Retry', all)}
       </Button>
       <Menu
         {...common}

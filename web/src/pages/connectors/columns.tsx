@@ -2,7 +2,7 @@
 // The columns of the connector table on the Overview and Connectors pages.
 import { count, size } from '../../format';
 import { connectorHref } from '../../live';
-import { Age, sortRows, State, Text, Time, type Column } from '../../ui';
+import { Age, Card, sortRows, State, Text, Time, type Column } from '../../ui';
 import { roundTop } from '../../ui/plot-scale';
 import { Lines } from '../../ui/sparkline';
 import { queueHref } from './links';
@@ -53,17 +53,51 @@ function NextTry({ connector }: Props) {
 
 const figure = (n: number) => <span class={n ? undefined : 'dim'}>{count(n)}</span>;
 
+const nameLink = (c: Api.Connector) => (
+  <a href={connectorHref(c.connector)} tabIndex={-1}>
+    <Text>{c.name}</Text>
+  </a>
+);
+
+/** Replaces the columns on a phone, where the state of outbound mail would be out of sight. */
+export function connectorCard(c: Api.Connector) {
+  const facts = (
+    <>
+      <strong>{nameLink(c)}</strong>
+      {c.home && (
+        <span class="dim">
+          on <Text>{c.home}</Text>
+        </span>
+      )}
+      {c.queued > 0 && (
+        <a href={queueHref(c.connector)} tabIndex={-1}>
+          {count(c.queued)} queued
+        </a>
+      )}
+    </>
+  );
+  return (
+    <Card facts={facts}>
+      <div class="grid-facts">
+        <span>
+          <span class="dim">Inbound</span> <ConnectorState connector={c} direction="in" />
+        </span>
+        <span>
+          <span class="dim">Outbound</span> <ConnectorState connector={c} direction="out" />
+        </span>
+      </div>
+      {c.failure && <Text>{c.failure.summary}</Text>}
+    </Card>
+  );
+}
+
 export const COLUMNS: Column<Api.Connector>[] = [
   {
     title: 'Connector',
     width: 120,
     grow: 1,
     sort: 'name',
-    cell: (c) => (
-      <a href={connectorHref(c.connector)} tabIndex={-1}>
-        <Text>{c.name}</Text>
-      </a>
-    ),
+    cell: nameLink,
   },
   {
     title: 'Inbound',

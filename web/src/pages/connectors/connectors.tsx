@@ -18,7 +18,7 @@ import {
 import { NewObject } from '../directory/new-object';
 import { Jobs } from '../queue/jobs';
 import { ConnectorActions } from './actions';
-import { ALL_COLUMNS, COLUMNS_WITH_HOME, isWorking, sorted } from './columns';
+import { ALL_COLUMNS, COLUMNS_WITH_HOME, connectorCard, isWorking, sorted } from './columns';
 import { Connector } from './connector';
 import { FromSheet, OwnSheet } from './partner';
 import { TestDialog } from './test';
@@ -93,6 +93,7 @@ function List() {
         main
         label="Connectors"
         columns={live.status.value?.nodes ? COLUMNS_WITH_HOME : ALL_COLUMNS}
+        card={connectorCard}
         rows={rows}
         id={(c) => c.connector}
         href={(c) => connectorHref(c.connector)}

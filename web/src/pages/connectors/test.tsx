@@ -179,7 +179,7 @@ export function TestDialog({
     <>
       {failing.length > 0 && (
         <Button need="operate" title="Skip the retry delay" onClick={() => act('open', failing)}>
-          Try now
+          Retry sending
         </Button>
       )}
       <Button

@@ -14,7 +14,11 @@ export const getsAddressFromName = (className: string): boolean =>
   ['mailbox', 'list'].includes(className);
 
 /** A dry run gives the address. undefined: x400d makes none of this name, or has not answered yet. */
-export function useMadeAddress(className: string, site: Api.Dn, typed: string): string | undefined {
+export function useMadeAddress(
+  className: string,
+  site: Api.Dn | undefined,
+  typed: string,
+): string | undefined {
   const wanted = typed || (className === 'list' ? 'Name' : SAMPLE);
   const [name, setName] = useState(wanted);
   useEffect(() => {
@@ -33,16 +37,18 @@ export function useMadeAddress(className: string, site: Api.Dn, typed: string): 
   return (addresses as string[] | undefined)?.[0];
 }
 
-export function MadeAddress({ address, onEdit }: { address: string; onEdit: () => void }) {
+export function MadeAddress({ address, onEdit }: { address: string; onEdit?: () => void }) {
   return (
     <p class="row">
       <span>
         <span class="dim">The address will be </span>
         <Text>{address}</Text>
       </span>
-      <Button small onClick={onEdit}>
-        Edit address
-      </Button>
+      {onEdit && (
+        <Button small onClick={onEdit}>
+          Edit address
+        </Button>
+      )}
     </p>
   );
 }

@@ -32,6 +32,15 @@ export function nameBelow(owner: Api.Dn, shape: string, name: string): Api.Dn {
   return owner + shape.slice(ownerShape(shape).length, -1) + name;
 }
 
+const NAME_OCTETS = 64;
+
+export function whatIsWrongWithName(name: string): string | undefined {
+  if (!name) return 'This field is required.';
+  if (name.includes('/')) return 'A name cannot contain a slash.';
+  if (new TextEncoder().encode(name).length > NAME_OCTETS)
+    return `The name must not exceed ${NAME_OCTETS} bytes.`;
+}
+
 /** What people call the classes, in the order of how often they make one. */
 const CLASS_WORDS: Record<string, string> = {
   mailbox: 'mailbox',

@@ -14,11 +14,16 @@ import { TestConnection } from '../connectors/test';
 import { draftOf, errorsOf, fieldErrors } from './draft';
 import { Form, showFirstError } from './form';
 import { getsAddressFromName, MadeAddress, useMadeAddress } from './made-address';
-import { classWords, isWithin, nameBelow, objectHref, ownerShape } from './names';
+import {
+  classWords,
+  isWithin,
+  nameBelow,
+  objectHref,
+  ownerShape,
+  whatIsWrongWithName,
+} from './names';
 import { attributesOf, useSchema, type Schema } from './schema';
 import { applyCommand, asYaml, ownValues } from './values';
-
-const NAME_OCTETS = 64;
 
 /** What was typed as the name, by draft. */
 const names = signal<Record<string, string | undefined>>({});
@@ -55,13 +60,6 @@ async function prepare(classes: Schema, schema: Api.ClassSchema, like: Api.Dn) {
     if (value !== undefined && format !== 'password' && !unique) values[name] = value;
   }
   return { owners: owner ? await allOf(owner) : [''], values };
-}
-
-function whatIsWrong(name: string): string | undefined {
-  if (!name) return 'This field is required.';
-  if (name.includes('/')) return 'A name cannot contain a slash.';
-  if (new TextEncoder().encode(name).length > NAME_OCTETS)
-    return `The name must not exceed ${NAME_OCTETS} bytes.`;
 }
 
 function useName(id: string, owners: Api.Dn[], shape: string, suggested: string) {
@@ -183,7 +181,7 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
         {...{ attributes, href, draft, defaults, bar }}
         tab={param('tab')}
         overview={className === 'connector' ? {} : undefined}
-        onSubmit={() => setReviewing(!name.refuse(whatIsWrong(name.text)))}
+        onSubmit={() => setReviewing(!name.refuse(whatIsWrongWithName(name.text)))}
       />
       {reviewing && (
         <Review

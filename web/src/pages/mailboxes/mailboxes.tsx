@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // /mailboxes, /mailboxes/NAME and /mailboxes/NAME/ENTRY.
-import { useEffect } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { shortAddress } from '../../address';
 import { call } from '../../api';
 import { count, encodePath, nameOf, plural, size } from '../../format';
@@ -30,6 +30,7 @@ import { Entry } from './entry';
 import { Erase } from './erase';
 import './mailboxes.css';
 import { findMailboxes, loadMailbox, mailboxHref } from './names';
+import { NewMailboxDialog } from './new-mailbox';
 import { usePaging } from './paging';
 import { Orphans } from './orphans';
 
@@ -92,6 +93,7 @@ function AllMailboxes() {
     [mailboxChanges.value, live.revision.value],
   );
   const first = list.data?.items[0];
+  const [creating, setCreating] = useState(false);
   // The page Routes leads here with an address to try.
   useEffect(() => {
     if (!first || !param('to')) return;
@@ -104,27 +106,27 @@ function AllMailboxes() {
       action={<Button onClick={() => setParams({ q: null })}>Show all</Button>}
     />
   ) : (
-    <Empty
-      title="This MTA has no mailboxes"
-      action={<a href="/directory">Add one in the directory</a>}
-    >
+    <Empty title="This MTA has no mailboxes">
       A mailbox is required to send a test message and receive its report.
     </Empty>
   );
   return (
     <>
       <PageHead title="Mailboxes">
-        <DeleteEverywhere />
-        <Erase />
+        <Button kind="primary" need="configure" onClick={() => setCreating(true)}>
+          New mailbox
+        </Button>
         <Button
-          kind="primary"
           need="operate"
           disabled={!first && 'A mailbox is required to send a message'}
           onClick={() => first && writeTest(first.name)}
         >
           Send test
         </Button>
+        <DeleteEverywhere />
+        <Erase />
       </PageHead>
+      {creating && <NewMailboxDialog onClose={() => setCreating(false)} />}
       <Sent />
       <FilterBox
         placeholder="Name or address"

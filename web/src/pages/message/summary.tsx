@@ -4,7 +4,7 @@ import { withAddresses } from '../../address';
 import { nameOf } from '../../format';
 import { live } from '../../live';
 import { Notice, Text, Time, type Tone } from '../../ui';
-import { TryNow } from '../queue/try-now';
+import { Retry } from '../queue/retry';
 import { connectorLink } from './recipients';
 
 function Situation({ item }: { item: Api.QueueEntry }) {
@@ -47,7 +47,7 @@ export function Summary({ item }: { item: Api.QueueEntry }) {
   return (
     <Notice
       tone={why && item.state === 'ready' ? 'warn' : TONES[item.state]}
-      actions={failure && <TryNow small target={{ ids: [item.id] }} />}
+      actions={failure && <Retry small target={{ ids: [item.id] }} />}
     >
       <Situation item={item} />
       {why && (

@@ -9,6 +9,7 @@ import { fieldHref } from '../connectors/links';
 import { FromSheet, OwnSheet } from '../connectors/partner';
 import { newHref } from '../directory/names';
 import { writeTest } from '../mailboxes/draft';
+import { NewMailboxDialog } from '../mailboxes/new-mailbox';
 
 interface Step {
   title: string;
@@ -49,7 +50,7 @@ function serverSteps(status: Api.Status): Step[] {
 }
 
 /** The mailboxes that x400ctl init makes do not count as somebody's. */
-function useMailSteps(): Step[] {
+function useMailSteps(createMailbox: () => void): Step[] {
   const mailboxes = useApi(
     'GET /v1/directory',
     { query: { class: 'mailbox', limit: 3 } },
@@ -67,7 +68,7 @@ function useMailSteps(): Step[] {
         : 'Enter a name, and the address is derived from it.',
       label: 'New mailbox',
       need: 'configure',
-      run: () => navigate(newHref('mailbox')),
+      run: createMailbox,
     },
     {
       title: 'Send a message',
@@ -88,11 +89,11 @@ function useMailSteps(): Step[] {
 }
 
 export function FirstSteps({ status }: { status: Api.Status }) {
-  const [dialog, setDialog] = useState<'own' | 'theirs'>();
+  const [dialog, setDialog] = useState<'mailbox' | 'own' | 'theirs'>();
   const close = () => setDialog(undefined);
   const steps: Step[] = [
     ...serverSteps(status),
-    ...useMailSteps(),
+    ...useMailSteps(() => setDialog('mailbox')),
     {
       title: 'Share connection details',
       text: 'Send the partner our connection details.',
@@ -132,6 +133,7 @@ export function FirstSteps({ status }: { status: Api.Status }) {
           </li>
         ))}
       </ol>
+      {dialog === 'mailbox' && <NewMailboxDialog onClose={close} />}
       {dialog === 'own' && <OwnSheet onClose={close} />}
       {dialog === 'theirs' && <FromSheet onClose={close} />}
     </Section>

@@ -9,7 +9,7 @@ import { connectorHref, live, liveState, silentSince } from '../../live';
 import { useLoad } from '../../resource';
 import { param } from '../../router';
 import { Grid, Loaded, Section, Shape, Text } from '../../ui';
-import { badness, COLUMNS, sorted } from '../connectors/columns';
+import { badness, COLUMNS, connectorCard, sorted } from '../connectors/columns';
 import { Jobs } from '../queue/jobs';
 import { Alerts } from './alerts';
 import { banner } from './banner';
@@ -48,6 +48,7 @@ function Connectors() {
       <Grid
         label="Connectors"
         columns={COLUMNS}
+        card={connectorCard}
         rows={rows}
         id={(c) => c.connector}
         href={(c) => connectorHref(c.connector)}

@@ -47,7 +47,7 @@ function actionOf(alert: Api.Attention, offer: Api.Offer, show: ShowDialog): Act
     case 'test':
       return { label: 'Test now', run: test };
     case 'open':
-      return { label: 'Try now', run: () => act(action, [dn]) };
+      return { label: 'Retry', run: () => act(action, [dn]) };
     case 'enable':
       return { label: 'Enable', run: () => act(action, [dn]) };
     case 'resume':

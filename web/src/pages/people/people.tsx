@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // /people and /people/DN: the mailboxes, lists and contacts, and the panel of one of them.
+import { useState } from 'preact/hooks';
 import { shortAddress } from '../../address';
 import { call } from '../../api';
 import { live } from '../../live';
@@ -20,6 +21,7 @@ import {
   type MenuItem,
 } from '../../ui';
 import { classWords, newHref } from '../directory/names';
+import { NewMailboxDialog } from '../mailboxes/new-mailbox';
 import { usePaging } from '../mailboxes/paging';
 import { AllBoundUsers, BoundUsersLink } from './bound-users';
 import './people.css';
@@ -64,11 +66,25 @@ const CHIPS = {
   Away: 'away:now,later',
 };
 
-const NEW_ITEMS: MenuItem[] = ['mailbox', 'list', 'contact'].map((kind) => ({
+const OTHER_NEW_ITEMS: MenuItem[] = ['list', 'contact'].map((kind) => ({
   label: `New ${classWords(kind)}`,
   need: 'configure',
   run: () => navigate(newHref(kind)),
 }));
+
+function NewMenu() {
+  const [creating, setCreating] = useState(false);
+  const items: MenuItem[] = [
+    { label: 'New mailbox', need: 'configure', run: () => setCreating(true) },
+    ...OTHER_NEW_ITEMS,
+  ];
+  return (
+    <>
+      <Menu kind="primary" need="configure" label="New" items={items} />
+      {creating && <NewMailboxDialog onClose={() => setCreating(false)} />}
+    </>
+  );
+}
 
 function Nobody() {
   return param('q') ? (
@@ -129,7 +145,7 @@ export default function People({ path }: PageProps) {
         <BoundUsersLink />
         <ImportPeople />
         <ExportPeople />
-        <Menu kind="primary" need="configure" label="New" items={NEW_ITEMS} />
+        <NewMenu />
       </PageHead>
       <Split detail={dn && <Person key={dn} dn={dn} />}>
         <Everybody current={dn} />

@@ -27,7 +27,7 @@ import { Message } from '../message/message';
 import { card, COLUMNS, stateName } from './item';
 import { Jobs, queueChanges } from './jobs';
 import { OrderButtons } from './orders';
-import { TryNow } from './try-now';
+import { Retry } from './retry';
 
 const PAGE_ROWS = 100;
 const MOST_ROWS = 10_000; // of one answer
@@ -157,7 +157,7 @@ function List({ open }: { open?: Api.Id }) {
             ...(state ? ['--state', stateName(state)] : []),
           ]}
         />
-        {!open && <TryNow target={matching} />}
+        {!open && <Retry target={matching} />}
         <Button disabled={!total} onClick={() => exportCsv(question)}>
           Export CSV
         </Button>

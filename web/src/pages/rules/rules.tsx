@@ -4,12 +4,14 @@ import { useState } from 'preact/hooks';
 import { call } from '../../api';
 import { count, nameOf } from '../../format';
 import { live } from '../../live';
+import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
 import { navigate } from '../../router';
 import { visible } from '../../text';
 import { Button, CopyAsCtl, Empty, Loaded, PageHead, State, Text } from '../../ui';
 import { ifMatch, Review } from '../changes/review';
-import { newHref, objectHref } from '../directory/names';
+import { objectHref } from '../directory/names';
+import { NewObject } from '../directory/new-object';
 import { applyCommand } from '../directory/values';
 import { actionText } from './words';
 import './rules.css';
@@ -107,18 +109,22 @@ function RuleList({ rules }: { rules: Api.ListedRule[] }) {
   );
 }
 
-export default function Rules() {
+function AllRules() {
   const list = useApi('GET /v1/rules', {}, { every: 5000, on: [live.revision.value] });
   return (
     <>
       <PageHead title="Mail rules">
         <a href="/help/rules">Examples</a>
         <CopyAsCtl args={['rules']} />
-        <Button kind="primary" need="configure" onClick={() => navigate(newHref('rule'))}>
+        <Button kind="primary" need="configure" onClick={() => navigate('/rules/new')}>
           New rule
         </Button>
       </PageHead>
       <Loaded resource={list}>{(rules) => <RuleList rules={rules} />}</Loaded>
     </>
   );
+}
+
+export default function Rules({ path: [name] }: PageProps) {
+  return name === 'new' ? <NewObject className="rule" /> : <AllRules />;
 }

@@ -2,8 +2,10 @@
 // The Settings page, which links to rarely used pages and to features hidden from the menu.
 import type { ComponentChildren } from 'preact';
 import { useFeatures } from '../../features';
+import { live } from '../../live';
 import { PAGES, UNDER_SETTINGS } from '../../pages';
 import { PageHead, Section, State } from '../../ui';
+import { objectHref } from '../directory/names';
 import './settings.css';
 
 const PURPOSES: Record<string, string> = {
@@ -19,30 +21,51 @@ const PURPOSES: Record<string, string> = {
   cluster: 'Run on several nodes, and monitor other MTAs.',
 };
 
-function Entry({ path, children }: { path: string; children?: ComponentChildren }) {
+interface EntryProps {
+  href: string;
+  title?: string;
+  purpose?: string;
+  children?: ComponentChildren;
+}
+
+function Entry({ href, title, purpose, children }: EntryProps) {
   return (
-    <a class="card settings-entry" href={`/${path}`}>
-      <strong>{PAGES.find((page) => page.path === path)?.title}</strong>
-      <span class="grow dim">{PURPOSES[path]}</span>
+    <a class="card settings-entry" href={href}>
+      <strong>{title}</strong>
+      <span class="grow dim">{purpose}</span>
       {children}
     </a>
   );
 }
 
+const pageEntry = (path: string): EntryProps => ({
+  href: `/${path}`,
+  title: PAGES.find((page) => page.path === path)?.title,
+  purpose: PURPOSES[path],
+});
+
 export default function Settings() {
   const { known, has } = useFeatures();
+  const server = live.status.value?.server;
   return (
     <>
       <PageHead title="Settings" />
       <Section title="Administration">
+        {server && (
+          <Entry
+            href={objectHref(server)}
+            title="Server"
+            purpose="Change this MTA’s name, password, size limits, timeouts and retention periods."
+          />
+        )}
         {UNDER_SETTINGS.map((path) => (
-          <Entry key={path} path={path} />
+          <Entry key={path} {...pageEntry(path)} />
         ))}
       </Section>
       <Section title="Features">
         <p class="dim">Features appear in the navigation menu when they are in use.</p>
         {Object.entries(has).map(([path, used]) => (
-          <Entry key={path} path={path}>
+          <Entry key={path} {...pageEntry(path)}>
             {known && (used ? <State tone="ok">in use</State> : <span>Set up</span>)}
           </Entry>
         ))}

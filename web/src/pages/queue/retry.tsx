@@ -10,7 +10,7 @@ import type { Target } from './order-dialog';
 const NONE = 'None of these messages is waiting for a connector to retry';
 
 /** Opens those connectors of the items that have failed. Schedules and pauses stay in force. */
-export function TryNow({ target, small }: { target: Target; small?: boolean }) {
+export function Retry({ target, small }: { target: Target; small?: boolean }) {
   const failed = live.connectors.value.filter(({ state }) => state === 'retrying');
   async function run() {
     const { by } = await preview({ action: 'release', ...target });
@@ -18,7 +18,7 @@ export function TryNow({ target, small }: { target: Target; small?: boolean }) {
     if (theirs.length) await act('open', theirs);
     else toast(NONE, { tone: 'off' });
   }
-  useKeys(may('operate') ? { t: ['Try now', () => attempt(run)] } : {});
+  useKeys(may('operate') ? { t: ['Retry', () => attempt(run)] } : {});
   return (
     <Button
       small={small}
@@ -27,7 +27,7 @@ export function TryNow({ target, small }: { target: Target; small?: boolean }) {
       title="Shortcut: t"
       onClick={run}
     >
-      Try now
+      Retry
     </Button>
   );
 }
