@@ -17,23 +17,30 @@ enum {
     MEMBERS_FOLLOWED_IN_LARGE_SITE = 32,
 };
 
+/* The copies that other rules make matter only in an example. */
 static struct mta_forecast follow(struct rule_trial *t, struct mta_route_question question,
-                                  size_t members)
+                                  size_t members, bool is_example)
 {
+    struct mta_offline_router *router = t->impact->route_diff->after;
     struct mta_forecast forecast = {.limit = members, .watched = t->rule};
+    int error;
 
     arena_reset(&t->scratch);
-    if (mta_offline_forecast(t->impact->route_diff->after, question, &t->scratch, &forecast))
-        t->impact->is_out_of_memory = true;
+    if (is_example)
+        error = mta_offline_forecast(router, question, &t->scratch, &forecast);
+    else
+        error = mta_offline_forecast_without_copies(router, question, &t->scratch, &forecast);
+    t->impact->is_out_of_memory |= error != X4_OK;
     return forecast;
 }
 
 /* Uses at most half of what is left, so that later lists get their share. */
-static struct mta_forecast follow_further(struct rule_trial *t, struct mta_route_question question)
+static struct mta_forecast follow_further(struct rule_trial *t, struct mta_route_question question,
+                                          bool is_example)
 {
     const size_t share = FEW_MEMBERS + t->members_left / 2;
     const struct mta_forecast forecast =
-        follow(t, question, share < MTA_MEMBERS_AT_ONCE ? share : MTA_MEMBERS_AT_ONCE);
+        follow(t, question, share < MTA_MEMBERS_AT_ONCE ? share : MTA_MEMBERS_AT_ONCE, is_example);
 
     for (const struct mta_forecast_end *end = forecast.ends; end && t->members_left;
          end = end->next)
@@ -49,16 +56,18 @@ static bool try_message(struct rule_trial *t, struct rule_party *sender,
     const struct mta_route_question question = rule_question(t, sender, recipient);
     const bool is_example = rule_wants_example(t, sender, recipient);
     const bool checks_target = t->rule->target && sender->source && !sender->is_affected;
-    struct mta_forecast forecast = follow(t, question, 0);
+    struct mta_forecast forecast = follow(t, question, 0, false);
 
-    if (forecast.is_partial && (!forecast.has_met_watched || is_example || checks_target))
-        forecast = follow_further(t, question);
+    if (forecast.is_partial && (!forecast.has_met_watched || checks_target))
+        forecast = follow_further(t, question, false);
     if (recipient->is_selected && forecast.taken_by && forecast.taken_by < t->rule)
         t->earlier = forecast.taken_by;
     if (!forecast.has_met_watched)
         return false;
-    if (is_example)
+    if (is_example) {
+        forecast = follow_further(t, question, true);
         rule_add_example(t, sender, recipient, &forecast);
+    }
     if (t->is_new)
         rule_warn_of_sample(t, sender, recipient, &forecast);
     sender->is_affected = recipient->is_affected = true;

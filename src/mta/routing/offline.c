@@ -3,6 +3,7 @@
 #include "mta/routing/offline.h"
 
 #include "base/compare.h"
+#include "conf/directory/rules/rules.h"
 #include "mta/config/blank_admd.h"
 #include "mta/core/state.h"
 #include "mta/routing/candidates.h"
@@ -182,6 +183,25 @@ int mta_offline_forecast(struct mta_offline_router *router, struct mta_route_que
     lookups.ignores_quotas = true;
     error = mta_forecast(&lookups, question, arena, forecast);
     mta_lookups_free(&lookups);
+    return error;
+}
+
+int mta_offline_forecast_without_copies(struct mta_offline_router *router,
+                                        struct mta_route_question question, struct arena *arena,
+                                        struct mta_forecast *forecast)
+{
+    struct conf_rules *all = router->settings.mail_rules;
+    struct conf_rules fewer;
+    int error;
+
+    if (!all)
+        return mta_offline_forecast(router, question, arena, forecast);
+    fewer = *all;
+    fewer.skips_copies = true;
+    fewer.kept_copy = forecast->watched;
+    router->settings.mail_rules = &fewer;
+    error = mta_offline_forecast(router, question, arena, forecast);
+    router->settings.mail_rules = all;
     return error;
 }
 

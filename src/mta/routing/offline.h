@@ -58,5 +58,10 @@ int mta_offline_route(struct mta_offline_router *router, const struct mta_offlin
  */
 int mta_offline_forecast(struct mta_offline_router *router, struct mta_route_question question,
                          struct arena *arena, struct mta_forecast *forecast);
+/* The same without the copy rules other than forecast->watched. They cannot affect the original
+ * message, and following many of them is slow. */
+int mta_offline_forecast_without_copies(struct mta_offline_router *router,
+                                        struct mta_route_question question, struct arena *arena,
+                                        struct mta_forecast *forecast);
 int mta_offline_matches(struct mta_offline_router *router, struct mta_route_question question,
                         const struct conf_rule *rule, unsigned fields, struct arena *arena);

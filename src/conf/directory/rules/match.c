@@ -220,6 +220,9 @@ const struct conf_rule *conf_rules_next_match(struct conf_rule_mail *mail,
     const struct conf_rule *end = mail->rules->rule + mail->rules->count;
 
     for (const struct conf_rule *rule = after ? after + 1 : mail->rules->rule; rule < end; rule++) {
+        if (mail->rules->skips_copies && rule->action == CONF_COPY &&
+            rule != mail->rules->kept_copy)
+            continue;
         if (rule->is_enabled && conf_rule_matches(rule, mail))
             return mail->error ? NULL : rule;
     }

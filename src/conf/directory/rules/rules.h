@@ -32,6 +32,9 @@ struct conf_rules {
     bool may_redirect, may_hold; /* an enabled rule has that action */
     /* The address spaces of all conditions, so that one lookup tests an address against them. */
     struct route_table *spaces;
+    /* A preview sets these in its own copy of the structure, to skip all copy rules but one. */
+    bool skips_copies;
+    const struct conf_rule *kept_copy;
 };
 
 /* ---- compile.c ------------------------------------------------------------------------------- */
