@@ -31,7 +31,7 @@ struct change {
     struct task task;
     struct prepared *prepared;
     bool dry_run;
-    bool if_no_impact, is_withheld;
+    bool if_no_impact, if_no_warning, is_withheld;
     bool committing;
     bool abandoned; /* Shutdown began while the store was being read. */
     /* Monotonic deadline for other nodes to activate the change, set once it is active here. */
@@ -39,7 +39,7 @@ struct change {
     struct conf_diff *changes; /* removed objects come first */
     json_t *warnings;          /* array of strings */
     json_t *left_behind;       /* the warnings about entries of removed mailboxes */
-    json_t *impact;
+    json_t *impact, *advisories;
     struct later_edits later_edits;
     json_t *stranded;            /* names of removed connectors that have a queue */
     size_t checked;              /* how many of the changes have been checked for removals */
@@ -141,6 +141,8 @@ static void answer(struct change *ch)
     ch->rest =
         task_keep(ch, json_pack("{s:I, s:O*, s:O*, s:o*}", "revision", revision_in_force(ch),
                                 "harms", impact, "queued", ch->queued, "withheld", withheld));
+    if (json_array_size(ch->advisories))
+        json_object_set(ch->rest, "advisories", ch->advisories);
     if (json_array_size(ch->left_behind))
         json_object_set(ch->rest, "left-behind", ch->left_behind);
     if (routing)
@@ -432,10 +434,16 @@ static int read_later_edits(struct store *reader, void *ctx)
     return later_edits_read(&ch->later_edits, reader);
 }
 
+static bool must_withhold(const struct change *ch)
+{
+    if (ch->if_no_warning && json_array_size(ch->advisories) > 0)
+        return true;
+    return ch->if_no_impact && json_array_size(ch->impact) > 0;
+}
+
 static void warn_of_impact(void *ctx)
 {
     struct change *ch = ctx;
-    const json_t *remarks;
 
     if (!ch->abandoned && !later_edits_are_read(&ch->later_edits)) {
         task_read(ch, read_later_edits, warn_of_impact);
@@ -443,16 +451,16 @@ static void warn_of_impact(void *ctx)
     }
     impact_drop_repair_warnings(ch->prepared->impact, ch->task.c->p.mta);
     ch->impact = task_keep(ch, impact_json(ch->prepared->impact));
-    if (ch->abandoned || !ch->impact) {
+    ch->advisories = task_keep(ch, impact_advisories_json(ch->prepared->impact));
+    if (ch->abandoned || !ch->impact || !ch->advisories) {
         refuse_change(ch, ch->abandoned ? X4_EBUSY : X4_ENOMEM);
         return;
     }
     JSON_FOR(warning, ch->impact)
         json_array_append(ch->warnings, json_object_get(warning, "text"));
-    remarks = task_keep(ch, impact_remarks_json(ch->prepared->impact));
-    JSON_FOR(remark, remarks)
-        json_array_append(ch->warnings, json_object_get(remark, "text"));
-    if (ch->if_no_impact && !ch->dry_run && json_array_size(ch->impact) > 0)
+    JSON_FOR(warning, ch->advisories)
+        json_array_append(ch->warnings, json_object_get(warning, "text"));
+    if (!ch->dry_run && must_withhold(ch))
         ch->dry_run = ch->is_withheld = true;
     warn_of_files(ch);
     warn_of_default_recipients(ch);
@@ -511,6 +519,7 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
                           .prepared = prepared.prepared,
                           .dry_run = prepared.dry_run,
                           .if_no_impact = prepared.if_no_impact,
+                          .if_no_warning = prepared.if_no_warning,
                           .is_withheld = prepared.is_withheld,
                           .changes = request->diff,
                           .not_reverted = json_incref(request->not_reverted),

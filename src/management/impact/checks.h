@@ -45,6 +45,9 @@ enum impact_kind {
     IMPACT_PARTNERS_BLOCKED,
     IMPACT_DEPUTY_CIRCLE,
     IMPACT_RECEIPTS_DOUBLED,
+    IMPACT_MAIL_STOPPED,
+    IMPACT_MAIL_DIVERTED,
+    IMPACT_MATCHES_NOTHING,
     IMPACT_KINDS
 };
 
@@ -86,6 +89,11 @@ void impact_add_cause(struct impact *h, enum impact_kind kind, const char *dn);
  * report the warning next. */
 bool impact_join_warning(struct impact *h, enum impact_kind kind, const char *subject,
                          const struct conf_object *object);
+/* Returns true if a warning of this kind is about the object, or has it among its causes. */
+bool impact_has_warned(const struct impact *h, enum impact_kind kind,
+                       const struct conf_object *object);
+/* Returns true if the change adds, alters or removes the object. */
+bool impact_is_changed(const struct impact *h, const struct conf_object *object);
 /* Returns the API name of a kind of warning, or NULL for IMPACT_KINDS. */
 const char *impact_kind_name(enum impact_kind kind);
 /* Returns true only on the first call for each kind and text, so that a cause shared by many
@@ -162,6 +170,7 @@ impact_check_fn impact_check_identity;                              /* identity.
 impact_check_fn impact_check_spelling, impact_check_wildcards;      /* spelling.c */
 impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
 impact_check_fn impact_check_swim_targets, impact_check_swim_kinds; /* aftn.c */
+impact_check_fn impact_check_patterns;                              /* spelling.c */
 impact_check_fn impact_check_stations;                              /* stations.c */
 /* These checks are called once, after all changed objects have been checked. */
 void impact_check_lost_addresses(struct impact *h);
@@ -169,3 +178,5 @@ void impact_check_control_positions(struct impact *h);
 void impact_check_users_hosts(struct impact *h);
 void impact_check_site_space(struct impact *h);
 void impact_preview_rules(struct impact *h);
+/* This comes last, because it omits the losses that other warnings explain. */
+void impact_check_deliveries(struct impact *h, const struct conf_diff *changes);

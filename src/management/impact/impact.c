@@ -20,6 +20,9 @@ static const struct {
     const char *rest;       /* summary text that follows a count such as "12 more" */
     unsigned classes;       /* bit mask of the object classes to check */
     impact_check_fn *check; /* NULL if another check reports this kind */
+    /* if-no-impact ignores the warning. Scripts rely on the changes that it lets pass, so a new
+     * kind must be advisory. */
+    bool is_advisory;
 } kinds[IMPACT_KINDS] = {
     [IMPACT_ADDRESSES_CLAIMED] = {"addresses-claimed",
                                   "address spaces are no longer routed to their connectors",
@@ -85,6 +88,13 @@ static const struct {
                               impact_check_deputies},
     [IMPACT_RECEIPTS_DOUBLED] = {"receipts-doubled", "mailboxes may send receipts twice",
                                  OF(MAILBOX), impact_check_receipts},
+    [IMPACT_MAIL_STOPPED] = {"mail-stopped", "of the tested objects stop mail",
+                             .is_advisory = true},
+    [IMPACT_MAIL_DIVERTED] = {"mail-diverted", "of the tested objects divert mail",
+                              .is_advisory = true},
+    [IMPACT_MATCHES_NOTHING] = {"matches-nothing", "rules or addresses match no mail",
+                                RECIPIENTS | OF(GATEWAY), impact_check_patterns,
+                                .is_advisory = true},
 };
 
 /* ---- helpers for the checks ------------------------------------------------------------------ */
@@ -132,7 +142,7 @@ bool impact_join_warning(struct impact *h, enum impact_kind kind, const char *su
 
 /* h->before is NULL once impact_find() has returned. The checks that run later only report changed
  * objects. */
-static bool is_changed(const struct impact *h, const struct conf_object *object)
+bool impact_is_changed(const struct impact *h, const struct conf_object *object)
 {
     return !h->before || directory_find(h->before->directory, object->dn) !=
                              directory_find(h->after->directory, object->dn);
@@ -170,8 +180,22 @@ void impact_report(struct impact *h, enum impact_kind kind, const struct conf_ob
     else
         add_warning(h, kind, object, json_vsprintf(format, args));
     va_end(args);
-    if (is_changed(h, object))
+    if (impact_is_changed(h, object))
         impact_add_cause(h, kind, object->dn);
+}
+
+bool impact_has_warned(const struct impact *h, enum impact_kind kind,
+                       const struct conf_object *object)
+{
+    JSON_FOR(warning, h->warnings[kind]) {
+        if (x4_json_text_is(warning, "object", object->dn))
+            return true;
+        JSON_FOR(cause, json_object_get(warning, "causes")) {
+            if (strcmp(json_string_value(cause), object->dn) == 0)
+                return true;
+        }
+    }
+    return false;
 }
 
 bool impact_is_first(struct impact *h, enum impact_kind kind, struct slice text)
@@ -387,6 +411,9 @@ struct impact *impact_find(struct mta *mta, const struct mta_settings *after,
     impact_check_site_space(h);
     impact_check_users_hosts(h);
     impact_preview_rules(h);
+    /* Ending the addresses of people who have left is the purpose of a leave and of a sync. */
+    if (!change->is_leave && !h->is_sync)
+        impact_check_deliveries(h, change->diff);
     h->routing = route_diff_finish(&h->route_diff);
     h->before = h->after = NULL;
     if (h->is_out_of_memory)
@@ -427,14 +454,14 @@ static json_t *summarize_excess(const struct impact *h, int kind, json_t *warnin
         json_sprintf("%zu more %s, beginning with %s", count, kinds[kind].rest, conf_dn_leaf(dn)));
 }
 
-/* A sync withholds every entry with a warning that needs confirmation. A member that partners
+/* A sync withholds every entry with a warning that is not advisory. A member that partners
  * cannot reach must still be added, or it would lose the list's local mail too. */
-static bool needs_confirmation(const struct impact *h, int kind)
+static bool is_advisory(const struct impact *h, int kind)
 {
-    return !h->is_sync || kind != IMPACT_PARTNERS_BLOCKED;
+    return kinds[kind].is_advisory || (h->is_sync && kind == IMPACT_PARTNERS_BLOCKED);
 }
 
-static json_t *list_warnings(const struct impact *h, bool are_to_confirm)
+static json_t *list_warnings(const struct impact *h, bool advisories)
 {
     json_t *all = json_array();
 
@@ -443,7 +470,7 @@ static json_t *list_warnings(const struct impact *h, bool are_to_confirm)
         return NULL;
     }
     for (int kind = 0; kind < IMPACT_KINDS; kind++) {
-        if (needs_confirmation(h, kind) != are_to_confirm)
+        if (is_advisory(h, kind) != advisories)
             continue;
         JSON_FOR_AT(i, warning, h->warnings[kind]) {
             const bool is_summary = i == WARNINGS_LISTED && h->unlisted[kind] > 0;
@@ -460,12 +487,12 @@ static json_t *list_warnings(const struct impact *h, bool are_to_confirm)
 
 json_t *impact_json(const struct impact *h)
 {
-    return list_warnings(h, true);
+    return list_warnings(h, false);
 }
 
-json_t *impact_remarks_json(const struct impact *h)
+json_t *impact_advisories_json(const struct impact *h)
 {
-    return list_warnings(h, false);
+    return list_warnings(h, true);
 }
 
 json_t *impact_routing_json(const struct impact *h)

@@ -10,7 +10,8 @@
  * the event loop.
  *
  * This module also builds the routing diff, which lists all mail whose route changes
- * (route_diff.h), and the previews of mail rules (rule_preview.h).
+ * (route_diff.h), and the previews of mail rules (rule_preview.h). The delivery diff finds the
+ * existing addresses that lose their mail (delivery_diff.h).
  *
  * Read the table in impact.c first. docs/reference/impact.md describes the warnings for
  * operators. */
@@ -29,8 +30,8 @@ void impact_free(struct impact **impact);
 /* Returns the warnings as a list of the API type `Harm`, or NULL if out of memory. The length of
  * the list is bounded, however large the change is. */
 json_t *impact_json(const struct impact *impact);
-/* Like impact_json(), for the warnings that are only shown and never withhold the change. */
-json_t *impact_remarks_json(const struct impact *impact);
+/* Like impact_json(), for the warnings that if-no-impact and a sync ignore. */
+json_t *impact_advisories_json(const struct impact *impact);
 /* Returns a new reference to a value of the API type `RoutingDiff`, whose size is bounded. Returns
  * NULL if no route changes. */
 json_t *impact_routing_json(const struct impact *impact);

@@ -77,6 +77,7 @@ struct rule_trial {
     bool has_long_list;
 
     json_t *examples;
+    size_t local_examples; /* those for a mailbox or list */
     bool has_poor_example, has_warned_of_target, has_warned_of_loop;
     bool has_example[PARTY_KINDS][PARTY_KINDS]; /* by sender and recipient */
     const struct conf_rule *earlier;            /* takes some of the matching mail first */

@@ -18,7 +18,7 @@ enum {
     LARGE_SITE_DIVISOR = 3,
 };
 
-static const char stranger[] = "S=someone; P=elsewhere; A=zz; C=zz";
+static const char stranger[] = "S=Doe; P=Elsewhere; A=Example; C=ZZ";
 
 /* ---- testing a sample ------------------------------------------------------------------------ */
 
@@ -83,12 +83,34 @@ static bool parse_example(const char *text, struct arena *arena, struct or_addre
     return is_valid;
 }
 
+static const char *plausible_value(struct slice attribute)
+{
+    if (slice_eq(attribute, SLICE_LIT("S")))
+        return "Doe";
+    return slice_eq(attribute, SLICE_LIT("C")) ? "ZZ" : "Example";
+}
+
+/* The preview shows these addresses, so the router's filler "zz" is replaced. */
 static const char *space_example(const char *space, struct arena *arena)
 {
     const char *example;
+    struct buf text;
 
-    return space && route_space_example(slice_str(space), arena, &example) == X4_OK ? example
-                                                                                    : NULL;
+    if (!space || route_space_example(slice_str(space), arena, &example) != X4_OK)
+        return NULL;
+    buf_init(&text, LIMIT_ENVELOPE);
+    for (struct slice rest = slice_str(example); rest.len > 0;) {
+        const struct slice part = slice_take_until(&rest, ';');
+        struct slice value = part;
+        const struct slice name = slice_take_until(&value, '=');
+
+        if (slice_eq(value, SLICE_LIT("zz")))
+            buf_printf(&text, "%.*s=%s", SLICE_ARG(name), plausible_value(slice_trim(name, " ")));
+        else
+            buf_slice(&text, part);
+        buf_text(&text, rest.len > 0 ? ";" : "");
+    }
+    return arena_keep_str(arena, &text);
 }
 
 static const char *map_address(const struct directory *directory, const char *text,
@@ -290,10 +312,20 @@ static void add_matching_name(struct rule_trial *t, enum conf_class_id id,
     }
 }
 
+static const char *internet_example(struct rule_trial *t, struct slice pattern)
+{
+    struct slice domain = pattern;
+    const struct slice local = slice_take_until(&domain, '@');
+    const char *filler = slice_eq(domain, SLICE_LIT("*")) ? "elsewhere.example" : "mail";
+
+    return rule_text(t, arena_printf(&t->arena, "%s@%s", rule_fill_wildcards(t, local, "someone"),
+                                     rule_fill_wildcards(t, domain, filler)));
+}
+
 /* If no gateway of ours maps the address, a partner's gateway may still do so. */
 static void add_internet_address(struct rule_trial *t, struct rule_side *side, struct slice pattern)
 {
-    const char *text = rule_fill_wildcards(t, pattern, "someone");
+    const char *text = internet_example(t, pattern);
     const char *address = map_address(t->directory, text, &t->arena);
     const char *at = strchr(text, '@');
 

@@ -40,22 +40,28 @@ void rule_add_example(struct rule_trial *t, const struct rule_party *from,
 {
     const bool is_poor = is_poor_example(from, to);
     json_t *outcome, *text;
+    size_t place;
 
-    if (t->has_poor_example)
+    if (t->has_poor_example) {
         json_array_clear(t->examples);
+        t->local_examples = 0;
+    }
     t->has_poor_example = is_poor;
     t->has_example[from->kind][to->kind] = !is_poor;
     outcome = forecast_json(t->directory, forecast, &t->scratch);
     text = json_sprintf("A %smessage from %s to %s %s", t->is_ordinary ? "" : "matching ",
                         name_in_example(t, from), name_in_example(t, to),
                         x4_json_text_or(outcome, "text", ""));
-    if (json_array_append_new(
-            t->examples, json_pack("{s:o, s:o, s:s*, s:I, s:s, s:s, s:s, s:o, s:o}", "from",
-                                   control_address(&from->address), "to",
-                                   control_address(&to->address), "source", from->source, "size",
-                                   (json_int_t)t->size, "priority", t->words[CONF_RULE_PRIORITY],
-                                   "content-type", t->words[CONF_RULE_CONTENT_TYPE], "label",
-                                   t->words[CONF_RULE_LABEL], "forecast", outcome, "text", text)))
+    /* Clients show only the first examples, so mail for existing recipients comes first. */
+    place = to->object ? t->local_examples++ : json_array_size(t->examples);
+    if (json_array_insert_new(
+            t->examples, place,
+            json_pack("{s:o, s:o, s:s*, s:I, s:s, s:s, s:s, s:o, s:o}", "from",
+                      control_address(&from->address), "to", control_address(&to->address),
+                      "source", from->source, "size", (json_int_t)t->size, "priority",
+                      t->words[CONF_RULE_PRIORITY], "content-type",
+                      t->words[CONF_RULE_CONTENT_TYPE], "label", t->words[CONF_RULE_LABEL],
+                      "forecast", outcome, "text", text)))
         t->impact->is_out_of_memory = true;
 }
 

@@ -7,6 +7,7 @@
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/served.h"
 #include "management/common/forecast_text.h"
+#include "text/ascii_text.h"
 
 enum {
     NEARLY_ALL_PERCENT = 90,
@@ -145,6 +146,28 @@ static void check_aftn_pattern(struct rule_trial *t, const struct filter_term *t
              SLICE_ARG(v->text), SLICE_ARG(v->text));
 }
 
+static const char *advice_for_internet_value(struct slice text)
+{
+    if (slice_find(text, SLICE_LIT(";")))
+        return "; separate several addresses with commas";
+    if (!text_is_ascii(text))
+        return "; write an international domain in its ASCII form, which begins with xn--";
+    return "";
+}
+
+/* Each Internet address or pattern has a sample that was made from it, if any address can match. */
+static void check_internet_value(struct rule_trial *t, const struct filter_term *term,
+                                 const struct filter_value *v)
+{
+    for (const struct rule_party *p = side_of(t, term)->first; p; p = p->next) {
+        if (rule_value_selects(t, term, v, p))
+            return;
+    }
+    impact_report(t->impact, IMPACT_MATCHES_NOTHING, t->rule->object,
+                  "no address was found that matches '%.*s'%s", SLICE_ARG(v->text),
+                  advice_for_internet_value(v->text));
+}
+
 static void check_size(struct rule_trial *t, const struct filter_term *term,
                        const struct filter_value *v)
 {
@@ -187,6 +210,8 @@ static void check_value(struct rule_trial *t, const struct filter_term *term,
             check_owner(t, term, v);
         if (meaning->is_aftn && is_pattern)
             check_aftn_pattern(t, term, v);
+        if (meaning->is_internet && !meaning->owner)
+            check_internet_value(t, term, v);
         check_bystanders(t, term, v);
         break;
     default: break;
@@ -341,6 +366,22 @@ static void check_matches_anything(struct rule_trial *t)
              conf_dn_leaf(t->earlier->object->dn));
 }
 
+/* Without the proof that check_matches_anything() needs, the samples may just have missed the mail.
+ */
+static void check_has_examples(struct rule_trial *t)
+{
+    const struct conf_object *rule = t->rule->object;
+
+    if (json_array_size(t->examples) > 0 || t->earlier)
+        return;
+    if (impact_has_warned(t->impact, IMPACT_RULE_CONDITION, rule) ||
+        impact_has_warned(t->impact, IMPACT_MATCHES_NOTHING, rule))
+        return;
+    impact_report(t->impact, IMPACT_MATCHES_NOTHING, rule,
+                  "it applies to none of the sample messages, so it probably has no effect; check "
+                  "its condition");
+}
+
 /* ---- mail that bounces ----------------------------------------------------------------------- */
 
 /* The samples that the condition names do not count, because the author has thought of them. */
@@ -423,4 +464,5 @@ void rule_warn_of_results(struct rule_trial *t)
             check_value(t, term, v);
     }
     check_matches_anything(t);
+    check_has_examples(t);
 }

@@ -2,6 +2,7 @@
 /* Checks names and addresses for look-alike and invisible characters. These are usually pasted from
  * word processors and web pages, and mail to the plain spelling would bounce. Also checks for
  * addresses that were meant as wildcards. */
+#include "conf/schema/normal_form.h"
 #include "management/impact/checks.h"
 #include "text/look_alike.h"
 
@@ -92,4 +93,56 @@ void impact_check_wildcards(struct impact *h, const struct conf_object *before,
 {
     impact_each_new_value(h, before, after, "addresses", check_wildcard);
     impact_each_new_value(h, before, after, "internet-address", check_wildcard);
+}
+
+/* Returns true if the address has no attributes below its domain. */
+static bool is_whole_domain(struct impact *h, const struct or_address *address)
+{
+    struct or_attributes attributes;
+
+    if (or_address_attributes(address, &h->arena, &attributes))
+        return false;
+    for (size_t i = 0; i < attributes.count; i++) {
+        const enum or_attr attr = attributes.items[i].attr;
+
+        if (attr != OR_C && attr != OR_ADMD && attr != OR_PRMD)
+            return false;
+    }
+    return true;
+}
+
+static void check_pattern(struct impact *h, const struct impact_value *value)
+{
+    const bool is_member = strcmp(value->attribute, "members") == 0;
+    struct impact_address a;
+
+    if (conf_party_is_name(value->text) || !impact_read_address(h, value->text, &a))
+        return;
+    if (!strchr(a.key, '*') && !is_whole_domain(h, &a.address))
+        return;
+    if (!directory_find_address(h->after->directory, a.key))
+        impact_report(h, IMPACT_MATCHES_NOTHING, value->object,
+                      "its %s '%s' is taken as one literal address, and not as a pattern%s",
+                      is_member ? "member" : value->attribute, impact_show_address(h, &a.address),
+                      is_member ? ". To block a whole domain, add a rule with a condition such as "
+                                  "from:*@example.org"
+                                : "");
+}
+
+static void check_allowed_sender(struct impact *h, const struct impact_value *value)
+{
+    if (strchr(value->text, '*'))
+        impact_report(h, IMPACT_MATCHES_NOTHING, value->object,
+                      "the * in '%s' is not a wildcard, so these senders will be refused. To allow "
+                      "a whole domain, put only the domain into allow-from",
+                      value->text);
+}
+
+void impact_check_patterns(struct impact *h, const struct conf_object *before,
+                           const struct conf_object *after)
+{
+    impact_each_new_value(h, before, after, "members", check_pattern);
+    impact_each_new_value(h, before, after, "deputy", check_pattern);
+    impact_each_new_value(h, before, after, "target", check_pattern);
+    impact_each_new_value(h, before, after, "allow-from", check_allowed_sender);
 }

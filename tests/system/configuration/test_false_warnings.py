@@ -49,6 +49,10 @@ def start_site(directory, domain):
     return mta.start()
 
 
+def impact_of(answer):
+    return [warning['text'] for warning in answer.get('harms', []) + answer.get('advisories', [])]
+
+
 def warnings_of(mta, line, home):
     """Runs a command of the guide, with its files in home and its listeners on the site's address."""
     command, _, typed = line.replace('/etc/x400d/tls', str(home)).partition(' < ')
@@ -64,7 +68,7 @@ def warnings_of(mta, line, home):
                           input=(home / typed).read_text() if typed else 'correct horse battery\n',
                           capture_output=True, timeout=HANGS, check=False)
     assert done.returncode == 0, line + done.stdout + done.stderr
-    return [warning['text'] for warning in json.loads(done.stdout).get('harms', [])]
+    return impact_of(json.loads(done.stdout))
 
 
 def follow(mta, pages, home):
@@ -169,7 +173,7 @@ def test_every_recommended_attribute_has_a_fix():
 
 
 def dry_run(mta, dn, *settings):
-    return [warning['text'] for warning in mta.ctl('set', dn, *settings, '--dry-run').get('harms', [])]
+    return impact_of(mta.ctl('set', dn, *settings, '--dry-run'))
 
 
 @pytest.mark.parametrize('public_host', [PUBLIC, HOST])

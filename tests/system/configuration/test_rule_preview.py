@@ -171,7 +171,8 @@ def test_large_sites_are_sampled(mta):
     objects = {mta.place.mailbox(name): {'addresses': [mta.place.user(name)]} for name in names}
     Api(mta).post('/v1/apply', {'objects': objects})
     preview, warning = dry_run(mta, 'to:user123,S=user4*')
-    assert preview['recipients'].startswith('10 of 51 sampled mailboxes') and not warning
+    assert preview['recipients'].startswith('10 of 51 sampled mailboxes')
+    assert re.fullmatch('rule new: mail for user406 will bounce.*8 other recipients are affected', warning)
     assert preview['remarks'] == ['Only a sample of the 500 mailboxes was tested']
     Api(mta).call('PATCH', f'/v1/objects{mta.place.base}/cn=Distribution Lists/cn=team', {'members': names})
     forecast = mta.ctl('route', 'team')['forecast']

@@ -267,6 +267,7 @@ static struct proposal *propose(struct request *request, change_fn *fn)
 
     if (!comment_is_valid(request, comment) || !request_check_flag(request, "if-no-impact") ||
         !request_check_flag(request, "if-harmless") ||
+        !request_check_flag(request, "if-no-warning") ||
         !request_int(request, "if-revision", &reviewed, 1, INT64_MAX) ||
         admin_change_must_wait(request) || !request_conditions_hold(request))
         return NULL;
@@ -283,12 +284,15 @@ static struct proposal *propose(struct request *request, change_fn *fn)
         .change = {.before = request_directory(request),
                    .dry_run = request_flag(request, "dry-run"),
                    .if_no_impact = request_flag(request, "if-no-impact") ||
-                                   request_flag(request, "if-harmless"),
+                                   request_flag(request, "if-harmless") ||
+                                   request_flag(request, "if-no-warning"),
+                   .if_no_warning = request_flag(request, "if-no-warning"),
                    .user = request->reply.user,
                    .comment = comment && *comment ? comment : NULL,
                    .time_ms = admin_wall_ms(admin)},
     };
     p->change.is_file = request->route == API_ROUTE(admin_apply);
+    p->change.is_leave = request->route == API_ROUTE(admin_leave);
     p->change.removes_unnamed = p->mode == DIRECTORY_REPLACE;
     if (!p->change.dry_run && reviewed && reviewed != directory_revision(p->change.before))
         p->change.dry_run = p->change.is_withheld = true;

@@ -90,11 +90,14 @@ static void print_alias(const json_t *added)
                    : "outbound mail uses this alias as the sender address");
 }
 
-static void print_rule(const json_t *added)
+/* A preview says the same in words. */
+static void print_rule(const json_t *json, const json_t *added)
 {
     const char *action = json_string_value(new_value(added, "action"));
     const char *target = json_string_value(new_value(added, "target"));
 
+    if (json_object_get(json, "rule-previews"))
+        return;
     print_fact("Condition", "%s", json_string_value(new_value(added, "condition")));
     if (target)
         print_fact("Action", "%s to %s", action, target);
@@ -111,7 +114,7 @@ static void show_object(const json_t *json)
     print_addresses(new_value(added, "addresses"));
     print_values("Members", new_value(added, "members"));
     if (x4_json_text_is(added, "class", "rule"))
-        print_rule(added);
+        print_rule(json, added);
     else if (new_value(added, "target"))
         print_fact("Stands for", "%s", json_string_value(new_value(added, "target")));
     if (x4_json_text_is(added, "class", "alias"))

@@ -13,16 +13,21 @@
 /* Limits the objects listed before the confirmation prompt, so that they fit on the screen. */
 enum { REVIEWED_OBJECTS = 20 };
 
+size_t count_impact_warnings(const json_t *answer)
+{
+    return json_array_size(json_object_get(answer, "harms")) +
+           json_array_size(json_object_get(answer, "advisories"));
+}
+
 /* ---- what a removal leaves behind ------------------------------------------------------------ */
 
 static bool leaves_mail_behind(const json_t *answer)
 {
     const size_t all_warnings = json_array_size(json_object_get(answer, "warnings"));
-    const size_t impact_warnings = json_array_size(json_object_get(answer, "harms"));
 
     if (!find_item(json_object_get(answer, "changes"), "change", "removed"))
         return false;
-    return all_warnings > impact_warnings;
+    return all_warnings > count_impact_warnings(answer);
 }
 
 /* Uses a dry run to reject a change that would leave queued messages or mailbox entries behind.
@@ -97,6 +102,7 @@ static void drop_accepted(json_t *answer, const json_t *withheld)
     }
     json_object_set_new(answer, "warnings", rest);
     json_object_del(answer, "harms");
+    json_object_del(answer, "advisories");
     json_object_del(answer, "rule-previews");
     json_object_del(answer, "not-reverted");
     json_decref(accepted);
@@ -127,7 +133,8 @@ static bool send_and_ask(struct request *r)
 
     if (may_change_retention(r))
         confirm_retention(r);
-    request_add(r, "if-harmless", "1"); /* Release 0.3.0 does not support if-no-impact. */
+    request_add(r, "if-no-warning", "1");
+    request_add(r, "if-harmless", "1"); /* Releases before 0.8.0 ignore if-no-warning. */
     while (send_once(r) && x4_json_flag(r->json, "withheld")) {
         if (withheld)
             printf("The configuration has changed in the meantime. Your change would now be:\n");

@@ -11,6 +11,7 @@
 #include <string.h>
 
 enum { SHORT_LIST = 3, VALUES_SHOWN = 20, READABLE_OBJECTS = 200, ROUTING_LINES = 20 };
+enum { EXAMPLES_SHOWN = 2, RULES_SHOWN = 8 };
 
 static const struct kind {
     const char *change, *mark, *done, *verb;
@@ -281,33 +282,60 @@ static void show_preview_line(const char *label, const char *text)
     print_line(stderr, "preview: %-10s %s", label, text);
 }
 
+static void show_rule_preview(const json_t *preview)
+{
+    JSON_FOR_AT(i, term, json_object_get(preview, "terms"))
+        show_preview_line(i ? "and" : "If", json_string_value(term));
+    show_preview_line("Effect", x4_json_text(preview, "effect"));
+    show_preview_line("Senders", x4_json_text(preview, "senders"));
+    show_preview_line("Recipients", x4_json_text(preview, "recipients"));
+    JSON_FOR_AT(i, example, json_object_get(preview, "examples")) {
+        if (i < EXAMPLES_SHOWN)
+            show_preview_line("Example", x4_json_text(example, "text"));
+    }
+    JSON_FOR(remark, json_object_get(preview, "remarks"))
+        show_preview_line("Remark", json_string_value(remark));
+}
+
+static void show_rule_summary(const json_t *preview)
+{
+    const char *recipients = x4_json_text(preview, "recipients");
+    struct buf text;
+
+    buf_init(&text, PATH_MAX_LEN);
+    buf_printf(&text, "%s: %s", conf_dn_leaf(x4_json_text_or(preview, "rule", "")),
+               x4_json_text_or(preview, "effect", ""));
+    if (recipients)
+        buf_printf(&text, ". Recipients: %s", recipients);
+    show_preview_line("Rule", buf_cstr(&text));
+    buf_free(&text);
+}
+
+/* Several full previews would push the warnings off the screen. */
 static void show_rule_previews(const json_t *previews)
 {
-    JSON_FOR(preview, previews) {
-        if (json_array_size(previews) > 1)
-            show_preview_line("Rule", conf_dn_leaf(x4_json_text_or(preview, "rule", "")));
-        JSON_FOR_AT(i, term, json_object_get(preview, "terms"))
-            show_preview_line(i ? "and" : "If", json_string_value(term));
-        show_preview_line("Effect", x4_json_text(preview, "effect"));
-        show_preview_line("Senders", x4_json_text(preview, "senders"));
-        show_preview_line("Recipients", x4_json_text(preview, "recipients"));
-        JSON_FOR(example, json_object_get(preview, "examples"))
-            show_preview_line("Example", x4_json_text(example, "text"));
-        JSON_FOR(remark, json_object_get(preview, "remarks"))
-            show_preview_line("Remark", json_string_value(remark));
+    const size_t count = json_array_size(previews);
+
+    if (count == 1) {
+        show_rule_preview(json_array_get(previews, 0));
+        return;
     }
+    for (size_t i = 0; i < count && i < RULES_SHOWN; i++)
+        show_rule_summary(json_array_get(previews, i));
+    if (count > RULES_SHOWN)
+        report_truncation((long long)(count - RULES_SHOWN), "rule previews", "--json has them all");
 }
 
 void show_consequences(const json_t *json)
 {
     const json_t *queued = json_object_get(json, "queued");
 
+    JSON_FOR(item, json_object_get(json, "warnings"))
+        show_warning(json_string_value(item));
     /* The diff is for reviewing a change, so it is not printed once the change has been applied. */
     if (x4_json_flag(json, "dry-run") || x4_json_flag(json, "withheld"))
         show_routing(json_object_get(json, "routing"));
     show_rule_previews(json_object_get(json, "rule-previews"));
-    JSON_FOR(item, json_object_get(json, "warnings"))
-        show_warning(json_string_value(item));
     JSON_FOR(item, json_object_get(json, "not-reverted")) {
         print_labelled("not reverted: ", item, "object");
         print_labelled(": ", item, "attribute");

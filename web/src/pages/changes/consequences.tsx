@@ -61,14 +61,20 @@ export function losesPassword({ changes }: Api.ChangeResult): boolean {
   );
 }
 
+/** The impact warnings, whose texts are also at the start of `plan.warnings`. */
+export function impactOf(plan?: Api.ChangeResult): Api.Harm[] {
+  return [...(plan?.harms ?? []), ...(plan?.advisories ?? [])];
+}
+
 export function Impact({ plan }: { plan: Api.ChangeResult }) {
-  if (!plan.harms) return null;
+  const warnings = impactOf(plan);
+  if (!warnings.length) return null;
   return (
     <Notice tone="bad">
       <p>
-        <b>This change will cause problems.</b>
+        <b>{plan.harms ? 'This change will cause problems.' : 'Check that this is intended.'}</b>
       </p>
-      {plan.harms.map(({ text }) => (
+      {warnings.map(({ text }) => (
         <p key={text}>
           <Text>{text.charAt(0).toUpperCase() + text.slice(1).replace(/[^?]$/u, '$&.')}</Text>
         </p>
@@ -147,7 +153,7 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
 
 /** Shows the general warnings. The impact warnings at the start of `plan.warnings` are skipped. */
 export function Warnings({ plan }: { plan: Api.ChangeResult }) {
-  const all = [...notReverted(plan), ...plan.warnings.slice(plan.harms?.length).map(nameOf)];
+  const all = [...notReverted(plan), ...plan.warnings.slice(impactOf(plan).length).map(nameOf)];
   if (losesPassword(plan)) all.unshift('The old password is not kept, so it cannot be restored.');
   if (!all.length) return null;
   return (

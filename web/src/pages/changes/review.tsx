@@ -18,6 +18,7 @@ import {
 } from '../../ui';
 import {
   Impact,
+  impactOf,
   losesPassword,
   movable,
   notReverted,
@@ -103,7 +104,10 @@ function useReview({ change, question = '', onRefused, onApplied, onClose }: Rev
   }, [dry.error, dry.loading]);
   async function apply(comment: string, ids: Api.Id[]) {
     // Never apply a change whose impact the user has not seen.
-    const condition = plan?.harms ? { 'if-revision': plan.revision } : { 'if-harmless': true };
+    const condition =
+      plan && impactOf(plan).length
+        ? { 'if-revision': plan.revision }
+        : { 'if-no-warning': true, 'if-harmless': true }; // Older nodes know only the latter.
     const result = await change({ comment, ...condition }, plan?.revision).catch(
       (error: unknown) => {
         if (asApiError(error).status !== 412) throw error;
@@ -145,7 +149,7 @@ export function Review(props: ReviewProps) {
       footer={<Copy label="Copy as x400ctl" text={props.command} />}
       submit={{
         label,
-        kind: props.danger || plan?.harms ? 'danger' : 'primary',
+        kind: props.danger || impactOf(plan).length ? 'danger' : 'primary',
         need: 'configure',
         disabled: blocked || !plan || (empty && nothing),
         run: () => apply(comment, reroute ? ids : []),

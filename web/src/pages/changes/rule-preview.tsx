@@ -3,6 +3,8 @@
 import { nameOf } from '../../format';
 import { Text } from '../../ui';
 
+const EXAMPLES_SHOWN = 2;
+
 function Row({ label, lines }: { label: string; lines: (string | undefined)[] }) {
   if (!lines[0]) return null;
   return (
@@ -18,6 +20,7 @@ function Row({ label, lines }: { label: string; lines: (string | undefined)[] })
 }
 
 export function RulePreview({ preview }: { preview: Api.RulePreview }) {
+  const examples = preview.examples.slice(0, EXAMPLES_SHOWN);
   return (
     <div class="card stack">
       <h3>
@@ -28,7 +31,7 @@ export function RulePreview({ preview }: { preview: Api.RulePreview }) {
         <Row label="Effect" lines={[preview.effect]} />
         <Row label="Senders" lines={[preview.senders]} />
         <Row label="Recipients" lines={[preview.recipients]} />
-        <Row label="Examples" lines={preview.examples.map(({ text }) => text)} />
+        <Row label="Examples" lines={examples.map(({ text }) => text)} />
         <Row label="Remarks" lines={preview.remarks} />
       </dl>
     </div>

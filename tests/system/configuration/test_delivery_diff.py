@@ -1,0 +1,160 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The warnings about existing addresses that lose their mail, and about values that match nothing."""
+import json
+import re
+
+import pytest
+from commands.terminal import PROMPT, at_terminal
+from configuration.rule_site import OUTSIDE, site_file
+from harness.api import Api
+from harness.gateway import DOMAIN, gateway_dn
+from harness.mta import Mta
+from harness.site import Place
+
+PARIS = Place('bistro', country='FR')
+OURS = 'O=Test; P=LONDON; A= ; C=GB'
+OLD = 'old.example.com'
+CATCH_ALL = 'add', 'rule', 'new', f'to:*@{DOMAIN}', '--redirect', 'di'
+
+
+def start(mta):
+    api, here = Api(mta.start()), mta.place
+    mappings = f'{gateway_dn(here)}/cn=Mappings'
+    api.post('/v1/apply', {'objects': {
+        f'{mappings}/cn=Main': {'domain': DOMAIN, 'or-prefix': OURS},
+        f'{mappings}/cn=Old': {'domain': OLD, 'or-prefix': OURS, 'direction': 'to-x400'},
+        f'{mappings}/cn=Bistro': {'domain': 'bistro.example', 'or-prefix': PARIS.space}}})
+    mta.ctl('add', 'alias', f'info@{DOMAIN}', 'ann')
+    mta.ctl('add', 'list', 'team', '--member', 'ann', '--member', OUTSIDE)
+    mta.ctl('add', 'list', 'Blocked', '--member', PARIS.user('trudy'), 'enabled=false')
+    mta.ctl('add', 'mailbox', 'eve', 'accept-from=di')
+    mta.ctl('set', 'cy', 'deputy=bob')
+    return mta
+
+
+@pytest.fixture(scope='module')
+def unchanged(tmp_path_factory):
+    here = Place('london')
+    mta = Mta(here, tmp_path_factory.mktemp('diff') / 'london', site_file(here, PARIS, Place('gate')))
+    yield start(mta)
+    mta.stop()
+
+
+@pytest.fixture
+def mta(world):
+    here = Place('london')
+    return start(world.mta(here, site_file(here, PARIS, Place('gate'))))
+
+
+def dry_run(mta, words):
+    options_end = words.index('--') if '--' in words else len(words)
+    return mta.ctl(*words[:options_end], '--dry-run', *words[options_end:])
+
+
+def rule(condition, *action):
+    return 'add', 'rule', 'new', *action, '--', condition
+
+
+@pytest.mark.parametrize('words, kind, text', [
+    (('set', 'Main', 'domain=new.example.com'), 'mail-stopped',
+     f'^mapping Main: mail for ann@{DOMAIN} will be refused.*other recipients.*direction=to-x400$'),
+    (('set', 'Main', 'direction=to-internet'), 'mail-stopped', 'will be refused'),
+    (('set', 'Main', 'or-prefix=O=Other; P=LONDON; A= ; C=GB'), 'mail-stopped', 'will bounce'),
+    (('set', 'Old', f'or-prefix={PARIS.space}'), 'mail-diverted', f'ann@{OLD} will go to the remote address'),
+    (('delete', 'Old'), 'mail-stopped', f'ann@{OLD} will be refused'),
+    (('delete', 'Bistro'), 'mail-stopped', 'addresses such as someone@bistro.example will be refused'),
+    (('delete', f'info@{DOMAIN}'), 'mail-stopped', f'info@{DOMAIN} will bounce'),
+    (('add', 'alias', f'bob@{DOMAIN}', 'di'), 'mail-diverted', f'bob@{DOMAIN} will go to the mailbox di'),
+    (('set', 'Internet', f'relay-from={PARIS.space}'), 'mail-stopped',
+     f'^gateway Internet: mail from ann to team will bounce when it is passed on to {OUTSIDE}'),
+    (('set', 'di', f'addresses=S=Diana; {OURS}'), 'mail-stopped', 'S=di;.*no longer belongs to a recipient$'),
+    (('set', 'bob', 'enabled=false'), 'mail-stopped', '^mailbox bob: mail for bob will bounce'),
+    (('set', 'team', 'enabled=false'), 'mail-stopped', 'team will bounce'),
+    (('set', 'bob', 'accept-from=di'), 'mail-stopped', 'mail for cy will bounce when it is passed on to bob'),
+    (('delete', 'eve'), 'mail-stopped', 'S=eve;.*will bounce'),
+    (CATCH_ALL, 'mail-diverted', 'mail for ann will be redirected to di.*recipient:unknown$'),
+    (rule(f'connector:"to gate" to:*@{DOMAIN}', '--redirect', 'di'), 'mail-diverted',
+     'mail for ann that arrives on the connector to gate will be redirected'),
+    (rule('to:S=b*', '--reject'), 'mail-stopped', 'mail for bob will bounce.*1 other recipient is'),
+    (rule('recipient:local', '--hold'), 'mail-stopped', 'will be held'),
+    (('member', 'add', 'Blocked', '*@bad.example'), 'matches-nothing', r'\*.*bad.example.*not as a pattern'),
+    (('member', 'add', 'Blocked', f'S=*; {PARIS.space}'), 'matches-nothing', 'not as a pattern'),
+    (('member', 'add', 'Blocked', PARIS.space), 'matches-nothing', 'not as a pattern'),
+    (('set', 'Internet', 'allow-from=*@good.example'), 'matches-nothing', 'not a wildcard'),
+    (rule('from:a@one.example;b@one.example', '--reject'), 'matches-nothing', 'with commas'),
+    (rule('from:*@münchen.example,a@one.example', '--reject'), 'matches-nothing', 'xn--'),
+    (rule('to:S=nobody* recipient:local', '--reject'), 'matches-nothing', 'none of the sample messages')])
+def test_a_loss_has_one_warning(unchanged, words, kind, text):
+    answer = dry_run(unchanged, words)
+    [advisory] = answer['advisories']
+    assert (advisory['kind'], answer['warnings']) == (kind, [advisory['text']])
+    assert re.search(text, advisory['text'])
+
+
+@pytest.mark.parametrize('words', [
+    ('set', 'ann', 'size-quota=5G'), ('set', 'ann', 'deputy=di'), ('set', 'cy', 'deputy='),
+    ('set', 'di', 'accept-from=ann'), ('set', 'di', f'addresses+=S=Diana; {OURS}'),
+    ('set', 'Internet', 'allow-from=example.org'), ('set', 'Paris', 'enabled=false'),
+    ('add', 'alias', f'sales@{DOMAIN}', 'bob'), ('member', 'remove', 'team', OUTSIDE),
+    ('member', 'add', 'Blocked', 'mallory@spam.example'), ('rename', 'bob', 'Robert', '--new-address'),
+    ('rename', 'Paris', 'Lyon'), ('leave', 'eve'),
+    rule('recipient:unknown', '--redirect', 'di'), rule('to:bob', '--redirect', 'di'),
+    rule('to:*', '--copy', 'di'), rule('connector:Paris', '--hold'), rule('from:ann', '--reject'),
+    rule('from:j_doe+x@*.example,*@xn--mnchen-3ya.example', '--reject')])
+def test_intended_changes_are_silent(unchanged, words):
+    assert dry_run(unchanged, words)['warnings'] == []
+
+
+def test_a_site_without_a_gateway_may_block_internet_senders(world):
+    mta = world.single()
+    assert mta.ctl(*rule('from:j_doe+x@example.org,*@spam.example', '--reject'))['warnings'] == []
+
+
+def test_the_advice_for_a_new_domain_keeps_the_addresses(unchanged):
+    mappings = f'{gateway_dn(unchanged.place)}/cn=Mappings'
+    answer = Api(unchanged).post('/v1/apply', {'objects': {
+        f'{mappings}/cn=Main': {'domain': 'new.example.com', 'or-prefix': OURS},
+        f'{mappings}/cn=Former': {'domain': DOMAIN, 'or-prefix': OURS, 'direction': 'to-x400'}}}, dry_run=1)
+    assert answer['warnings'] == []
+
+
+def test_scripts_are_not_stopped(mta):
+    """Each of these succeeded before there were advisories."""
+    api = Api(mta)
+    assert mta.ctl('delete', 'eve')['advisories']
+    objects = mta.ctl('export')['objects']
+    objects[mta.place.mailbox('ann')]['enabled'] = False
+    site = json.dumps({'objects': objects}).encode()
+    assert mta.ctl('apply', '-', '--if-no-impact', text_input=site)['advisories']
+    answer = api.call('PATCH', f'/v1/objects{mta.place.mailbox("bob")}', {'enabled': False}, if_no_impact=1)
+    assert answer['advisories'] and not {'withheld', 'harms'} & set(answer)
+    assert mta.run(*CATCH_ALL)[0] == 0
+
+
+def test_people_are_asked(unchanged):
+    revision = unchanged.ctl('set', 'ann', 'quota=1', '--dry-run')['revision']
+    answer = Api(unchanged).call('DELETE', f'/v1/objects{unchanged.place.mailbox("eve")}', if_no_warning=1)
+    assert answer['withheld']
+    status, screen = at_terminal(unchanged, *CATCH_ALL)
+    assert status == 1 and PROMPT in screen
+    assert unchanged.ctl('set', 'ann', 'quota=1', '--dry-run')['revision'] == revision
+
+
+def test_a_preview_is_short_and_begins_with_the_warning(unchanged):
+    _, screen = at_terminal(unchanged, *CATCH_ALL, '--dry-run')
+    labels = re.findall(r'(?m)^  (\w+) ', screen)
+    assert labels == ['Warning', 'If', 'Effect', 'Senders', 'Recipients', 'Example', 'Example']
+    assert re.search('Example +A message from ann to bob goes to di', screen)
+
+
+@pytest.mark.parametrize('condition', ['to:*@*', 'recipient:remote', 'to:C=FR', 'recipient:unroutable'])
+def test_examples_have_plausible_addresses(unchanged, condition):
+    [preview] = dry_run(unchanged, rule(condition, '--hold'))['rule-previews']
+    assert preview['examples'] and not re.search('=zz|@someone', str(preview))
+
+
+def test_many_rules_get_a_line_each(mta):
+    rules = ''.join(f'  {mta.place.base}/cn=Configuration/cn=Rules/cn=r{n}: '
+                    '{condition: "to:ann", action: copy, target: di}\n' for n in range(20))
+    _, _, error = mta.run('apply', '-', text_input=f'objects:\n{rules}'.encode())
+    assert error.count('preview: Rule') == 8 and '12 not shown' in error
