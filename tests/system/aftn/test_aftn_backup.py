@@ -57,6 +57,27 @@ def test_a_backup_under_traffic_brings_the_journal_back(circuit, tmp_path):
     assert 'G1' in done.stderr and 'x400aftn --backup' in done.stderr
 
 
+def test_file_names_do_not_repeat_after_restores(circuit, tmp_path):
+    x, file = circuit('files'), tmp_path / 'saved'
+    assert x.gateway.run('--backup', file)[0] == 0
+    x.nothing_more()
+    assert int(x.centre.collected_names[0].removesuffix('.aftn')) < 100
+    for _ in range(2):
+        x.gateway.stop()
+        shutil.rmtree(x.gateway.state)
+        assert x.gateway.run('--restore', file)[0] == 0
+        x.gateway.start()
+        wait_for(x.cases, 'the case about the restore')
+        x.mta.ctl('aftn', 'numbers', '--next-in', x.centre.next_number, '--next-out', x.centre.expected)
+        x.mta.ctl('aftn', 'open')
+        x.nothing_more()
+    x.gateway.stop()
+    x.gateway.start()
+    x.nothing_more()
+    names = x.centre.collected_names
+    assert len(names) >= 4 and names == sorted(set(names))
+
+
 def test_a_backup_leaves_checkpoints_to_a_running_gateway(circuit, tmp_path):
     """gateway/state/backup.c says how one of its own could lose messages."""
     x = circuit('ack')

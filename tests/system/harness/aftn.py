@@ -264,6 +264,7 @@ class FileCentre(Centre):
         self.directory, self.to_gateway, self.from_gateway = directory, directory / 'in', directory / 'out'
         self.to_gateway.mkdir(parents=True)
         self.from_gateway.mkdir()
+        self.collected_names = []
         self.names = (f'{n:08}.aftn' for n in itertools.count())
         threading.Thread(target=self.run, daemon=True).start()
 
@@ -275,6 +276,7 @@ class FileCentre(Centre):
                 self.waiting.popleft()
                 self.reach('written')
             for file in sorted(self.from_gateway.glob('[!.]*')):
+                self.collected_names.append(file.name)
                 self.keep(file.read_bytes())
                 file.unlink()
                 self.reach('acknowledged')

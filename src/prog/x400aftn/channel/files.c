@@ -92,7 +92,9 @@ static const char *hidden_path(const struct channel *c, char path[PATH_MAX])
 
 static const char *final_path(const struct channel *c, int64_t serial, char path[PATH_MAX])
 {
-    snprintf(path, PATH_MAX, "%s/%012lld.aftn", out_folder(c), (long long)serial);
+    const long long number = c->file_name_base + serial;
+
+    snprintf(path, PATH_MAX, "%s/%012lld.aftn", out_folder(c), number);
     return path;
 }
 
@@ -124,7 +126,8 @@ int64_t channel_oldest_untaken(const struct channel *c)
         return 0;
     for (const struct dirent *entry = readdir(folder); entry; entry = readdir(folder)) {
         char *suffix;
-        const int64_t serial = strtoll(entry->d_name, &suffix, 10);
+        const int64_t number = strtoll(entry->d_name, &suffix, 10);
+        const int64_t serial = number > c->file_name_base ? number - c->file_name_base : number;
 
         if (serial <= 0 || strcmp(suffix, ".aftn") != 0)
             continue;

@@ -159,6 +159,7 @@ struct channel {
     int64_t slowest_byte_ms; /* the time that timeouts allow for each byte */
     /* uniquely identifies the file that the receiving thread is reading */
     int64_t file_mark;
+    int64_t file_name_base;   /* added to a serial for the name of its file; see restored.c */
     struct attempts attempts; /* only used by the thread that holds the turn to send */
     /* An entry that a test message has overtaken, so the centre may report it as missing. */
     _Atomic int64_t overtaken;

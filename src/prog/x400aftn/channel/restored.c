@@ -18,6 +18,7 @@
 
 enum { SEAL_TEXT = 80 };
 static const struct state_table seal_table = {"seal", STATE_FOREVER};
+static const struct state_table file_names_table = {"file-names", STATE_FOREVER};
 
 /* Returns the seal file's name, inode number and creation time, or "" if the file does not
  * exist. */
@@ -33,6 +34,19 @@ static struct slice describe_seal(const char *path, char out[SEAL_TEXT])
              (unsigned long long)about.stx_ino, (long long)about.stx_btime.tv_sec,
              about.stx_btime.tv_nsec);
     return slice_str(out);
+}
+
+/* The journal's serials are used again, but the centre must not get two files with the same name.
+ * The time in milliseconds grows faster than the serials, so this also holds if the same copy is
+ * restored twice. */
+static int skip_file_names(struct state *state)
+{
+    const int64_t base = state_add(state, &file_names_table, SLICE_NONE, 0);
+    const int64_t step = clock_wall_ms() - base;
+
+    if (base < 0 || (step > 0 && state_add(state, &file_names_table, SLICE_NONE, step) < 0))
+        return X4_EIO;
+    return X4_OK;
 }
 
 /* ---- what the copy had still to send --------------------------------------------------------- */
@@ -95,8 +109,10 @@ static int close_with_alarm(struct channel *c, struct arena *arena)
 
 static int close_and_withhold_all(struct channel *c, struct arena *arena)
 {
-    int error = close_with_alarm(c, arena);
+    int error = skip_file_names(c->gateway->state);
 
+    if (!error)
+        error = close_with_alarm(c, arena);
     for (; !error && channel_has_in_flight(c); arena_reset(arena))
         error = withhold_in_flight(c, arena);
     for (; !error; arena_reset(arena))
@@ -125,7 +141,8 @@ int channel_check_seal(struct channel *c, struct why *why)
     else if (!error && !slice_eq(known, describe_seal(old, text)))
         error = close_and_withhold_all(c, &arena);
     arena_free(&arena);
-    if (error)
+    c->file_name_base = state_add(state, &file_names_table, SLICE_NONE, 0);
+    if (error || c->file_name_base < 0)
         return why_no_state(why);
     if (!durable_create(fresh, SLICE_LIT(""), 0600))
         return why_errno(why, conf_str(&c->gateway->node, "state"));
