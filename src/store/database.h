@@ -25,7 +25,8 @@ enum database_condition {
     DATABASE_OLD_SNAPSHOT,
     DATABASE_UNKEPT, /* database maintenance is failing */
     DATABASE_WARNS,
-    DATABASE_STANDBY_GONE, /* These two have an alert rule instead of an event. */
+    DATABASE_STANDBY_GONE,     /* These three have an alert rule instead of an event. */
+    DATABASE_STANDBY_STRANDED, /* A standby is connected, but is not receiving any WAL. */
     DATABASE_STANDBY_BEHIND,
     DATABASE_HAS_FORGOTTEN, /* a node has found lost commits, and no stored event says so */
     DATABASE_POSSIBLE_LOSS, /* likewise, for a loss that no node can prove or rule out */
@@ -33,6 +34,7 @@ enum database_condition {
      * unacknowledged. This condition logs no event. It substitutes for the event of the loss, which
      * a starting node needs time to find. */
     DATABASE_LOSS_AT_START,
+    DATABASE_SYNCHRONOUS, /* Commits wait for a standby. This is no problem, and logs no event. */
     DATABASE_CONDITIONS
 };
 
@@ -42,6 +44,8 @@ enum database_condition {
 #define DATABASE_LOSSES_ACKNOWLEDGED "lost-commits-acknowledged"
 /* The topic of the losses themselves. Each note has the words " stored from TIME to TIME". */
 #define DATABASE_LOSSES "lost-commits"
+/* The key of such a note begins with this text if no node could prove the loss. */
+#define DATABASE_LOSS_POSSIBLE "possible "
 /* The topic and key of the note that lists the expected standbys. Deleting the note ends
  * DATABASE_STANDBY_GONE. */
 #define DATABASE_STANDBYS     "database-standbys"
@@ -66,6 +70,9 @@ struct database_params {
     /* Makes a read-only opening fail, too, if the database role or a connection pooler would keep a
      * node from starting. */
     bool must_allow_start;
+    /* Makes a read-only opening fail if another server of the address has superseded this one. Each
+     * server that does not answer costs a few seconds. */
+    bool asks_other_servers;
     /* May be NULL. Called by store_dispatch() when a condition begins or has a further cause, and
      * with text NULL when it has ended. */
     void (*condition)(void *ctx, enum database_condition condition, const char *text);

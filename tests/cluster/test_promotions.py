@@ -2,8 +2,10 @@
 """Promotions, recoveries and upgrades of the database: which raise an alert, and which servers a node
 refuses afterwards. The node `first` is at the site of db1, and `second` is at the site of db2."""
 import datetime
+import json
 import re
 import signal
+import socket
 import subprocess
 import time
 
@@ -365,9 +367,10 @@ def test_a_node_reports_what_it_accepted_on_the_former_primary(sites):
     lab, first, second = sites.lab, sites.first, sites.second
     sites.switch()
     sites.old.start()
-    lab.start(first)
-    lost = sites.send(first)
-    sites.stop(first, second)
+    with lab.network.cut('db2', [first.name]):
+        lab.start(first)
+        lost = sites.send(first)
+        sites.stop(first, second)
     stopped = time.time()
     sites.old.crash()
     lab.start(second)
@@ -381,6 +384,72 @@ def test_a_node_reports_what_it_accepted_on_the_former_primary(sites):
     lab.start(first)
     period = assert_loss(second, 'certain', lost)
     assert datetime.datetime.fromisoformat(period['until']).timestamp() <= stopped + 2
+
+
+def is_marked(server):
+    return bool(server.sql("SELECT 1 FROM x400.meta WHERE name ~ '^superseded'"))
+
+
+def test_a_returning_node_asks_the_other_server(sites):
+    """The former primary waits for its synchronous standby, which must not block the mark."""
+    lab, first = sites.lab, sites.first
+    sites.switch()
+    sites.old.start().set('synchronous_standby_names', '*')
+    assert 'the database is superseded' in backup(first, 'save', lab.directory / 'site.tar', status=1,
+                                                  prefix=first.prefix)
+    assert not is_marked(sites.old)
+    assert_refuses(first)
+    assert HOSTS['db2'] in first.events(CANNOT_START)[-1]['text']
+    assert not is_marked(sites.new)
+
+    sites.stop(sites.second)
+    sites.new.stop()
+    assert_refuses(first)
+    assert_refuses(sites.third)
+    sites.old.set('synchronous_standby_names', '')
+    declare_recovery(sites.old)
+    lab.database = sites.old
+    lab.start(first, sites.third)
+    sites.send(first)
+
+
+def test_all_nodes_stop_when_one_reaches_the_promoted_server_later(sites):
+    lab, first, third = sites.lab, sites.first, sites.third
+    sites.switch()
+    sites.old.start()
+    with lab.network.cut('db2', [third.name]):
+        with lab.network.cut('db2', [first.name]):
+            lab.start(first, third)
+            sites.send(first)
+        for node in first, third:
+            wait_for(lambda: 'the database is superseded' in str(node.events(UNREACHABLE)), 'the refusal')
+            wait_for(lambda: not node.is_ready(), 'the node accepts no mail')
+    assert sites.new.sql("SELECT encode(name, 'escape') FROM x400.nodes WHERE dead = 0") == sites.second.name
+    sites.send(sites.second)
+
+
+def test_a_promoted_server_that_no_node_has_used_supersedes_nothing(sites):
+    sites.lab.create_site_on(sites.first)
+    sites.catch_up()
+    assert sites.new.sql('SELECT pg_promote()') == 't'
+    sites.lab.start(sites.first)
+    backup(sites.first, 'save', sites.lab.directory / 'site.tar', prefix=sites.first.prefix)
+    sites.send(sites.first)
+    assert not is_marked(sites.old)
+
+
+def test_a_silent_server_delays_neither_start_nor_stop(sites):
+    """The node would wait for an hour, and the server never answers."""
+    lab, first = sites.lab, sites.first
+    sites.new.stop()
+    first.configure(store=json.loads(first.config.read_text())['store'] + '&connect_timeout=3600')
+    with lab.network.inside('db2'):
+        listener = lab.enter_context(socket.create_server(('', 5432)))
+    listener.settimeout(HANGS)
+    lab.start(first)
+    with listener.accept()[0]:
+        sites.send(first)
+        assert lab.end(first, signal.SIGTERM) == 0
 
 
 def test_a_fork_is_refused_whatever_its_timeline_and_address(sites):

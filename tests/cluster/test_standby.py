@@ -80,6 +80,28 @@ def test_a_standby_that_does_not_replay(cold, standby):
     wait_resolved(node)
 
 
+def test_a_former_primary_that_cannot_follow_must_be_rebuilt(cold, standby):
+    node, former = cold.nodes[0], cold.database
+    former.sql('GRANT pg_read_all_stats TO x400d')
+    wait_for(lambda: standby.sql("SELECT pg_has_role('x400d', 'pg_read_all_stats', 'MEMBER')") == 't',
+             'the standby has the grant')
+    cold.end(node, signal.SIGTERM)
+    standby.sql('SELECT pg_promote()')
+    standby.set('wal_keep_size', '200MB')
+    former.sql('CREATE TABLE diverged ()')
+    former.set('primary_conninfo', f'host={HOSTS["db2"]} user=postgres application_name=london')
+    former.stop()
+    (former.data / 'standby.signal').touch()
+    former.start()
+    cold.database = standby
+    cold.start(node)
+    assert 'rebuild it' in wait_alert(node, 'london is connected, but receives nothing')['text']
+
+    former.stop()
+    cold.server('db1', primary=HOSTS['db2'], cluster_name='london')
+    wait_resolved(node)
+
+
 def test_a_silent_standby_keeps_its_alert_when_it_is_disconnected(cold, standby):
     node = cold.nodes[0]
     cold.database.sql('GRANT pg_read_all_stats TO x400d')

@@ -58,6 +58,7 @@ static void add_conditions(const struct control *c, json_t *list, enum database_
         [DATABASE_UNKEPT] = "maintenance (reclaiming space or upgrading) failed",
         [DATABASE_WARNS] = "reported a warning",
         [DATABASE_STANDBY_GONE] = "is missing a standby",
+        [DATABASE_STANDBY_STRANDED] = "has a standby that is not streaming",
         [DATABASE_STANDBY_BEHIND] = "has a standby that is behind",
         [DATABASE_HAS_FORGOTTEN] = "has lost commits",
         [DATABASE_POSSIBLE_LOSS] = "may have lost commits",

@@ -304,7 +304,8 @@ static bool check_log(const struct storage *s, int *error)
 int recovery_check(struct daemon *d)
 {
     char history[PATH_MAX];
-    const struct database_params database = {.history = storage_history_path(history)};
+    const struct database_params database = {.history = storage_history_path(history),
+                                             .asks_other_servers = true};
     const struct store_params params = {.engine = d->storage.engine,
                                         .directory = conf_str(&d->node, "store"),
                                         .database = &database,

@@ -4,6 +4,7 @@
  * that only reads connects and checks the tables; for x400d -t it also finds out whether a node
  * could start. */
 #include "os/clock/clock.h"
+#include "store/postgresql/node/superseded.h"
 #include "store/postgresql/postgresql.h"
 #include "store/postgresql/read/read.h"
 #include "store/postgresql/write/write.h"
@@ -49,6 +50,9 @@ static void engine_close(struct engine **engine)
     e->stop = true;
     end_thread(&e->watcher);
     end_thread(&e->maintenance);
+    end_thread(&e->scout);
+    if (e->scouted_fd >= 0)
+        close(e->scouted_fd);
     pg_close_history(e);
     pg_close(&e->writer.conn);
     pg_close(&e->bulk.conn);
@@ -113,6 +117,7 @@ static void init(struct engine_pg *e, const struct store_params *params)
         e->params = *params->database;
     init_connections(e, params);
     e->watcher.wakeup_fd = e->maintenance.wakeup_fd = e->history_file.fd = -1;
+    e->scout.wakeup_fd = e->scouted_fd = -1;
     pg_group_clear(&e->writer.group);
     e->writer.group.checksummer = checksummer_new();
     e->bulk.group.checksummer = checksummer_new();
@@ -171,7 +176,8 @@ static int check_start_is_possible(struct engine_pg *e, struct pg_connection *co
 
 /* The test of a start skips a superseded server, as the node would. Any other tool stays with the
  * first writable server and fails if that is superseded, because pg_dump uses the same server, and
- * x400-backup relies on --check to reject such a dump. */
+ * x400-backup relies on --check to reject such a dump. That check is not urgent, so it waits for
+ * the answers of the other servers. */
 static int connect_for_reading(struct engine_pg *e, struct pg_connection *conn)
 {
     struct pg_node_run previous;
@@ -183,7 +189,11 @@ static int connect_for_reading(struct engine_pg *e, struct pg_connection *conn)
         return pg_connect(conn);
     }
     rc = pg_connect(conn);
-    return rc ? rc : pg_refuse_if_superseded(conn);
+    if (!rc)
+        rc = pg_refuse_if_superseded(conn);
+    if (!rc && e->params.asks_other_servers)
+        rc = pg_refuse_if_other_is_later(e, conn);
+    return rc;
 }
 
 static int open_for_reading(struct engine_pg *e, char *text)
@@ -228,6 +238,12 @@ static int join(struct engine_pg *e, const struct pg_node_run *previous, char *t
     return rc;
 }
 
+static int start_scout(struct engine_pg *e)
+{
+    e->scouted_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    return e->scouted_fd >= 0 && start_thread(e, &e->scout, pg_scout_main) ? X4_OK : X4_ENOMEM;
+}
+
 /* The node joins the cluster as late as possible, because from then on the other nodes expect its
  * heartbeat. */
 static int open_for_writing(struct engine_pg *e, char *text)
@@ -243,15 +259,21 @@ static int open_for_writing(struct engine_pg *e, char *text)
         /* The server can be given to the other connections already, because joining checks the
          * tables before they use them. */
         pg_publish_server(e, &writer->server);
-        rc = with_text(pg_listen(e), watcher, text);
+        rc = start_scout(e);
     }
+    if (!rc)
+        rc = with_text(pg_listen(e), watcher, text);
     if (!rc)
         rc = with_text(pg_check_health(e, watcher), watcher, text);
     if (!rc)
         rc = with_text(pg_connect(&e->reader.conn), &e->reader.conn, text);
     e->reader.used_ms = clock_ms();
     if (!rc)
+        pg_await_scout(e);
+    if (!rc && !e->has_marked_database)
         rc = join(e, &previous, text);
+    if (e->has_marked_database) /* This is also the cause of any failure above. */
+        return with_text(pg_explain_mark(e), writer, text);
     if (!rc) /* An open alert must not appear to be resolved while the node starts. */
         pg_review_standbys(e, watcher);
     if (!rc && e->params.must_be_unused) /* a node that joins from now on gets a later epoch */

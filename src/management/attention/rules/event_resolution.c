@@ -110,6 +110,11 @@ static bool has_ended(const struct control *c, enum database_condition condition
     return is_database_working(c) && !store_has_condition(control_store(c), condition, NULL, 0);
 }
 
+static bool are_standbys_back(const struct control *c)
+{
+    return has_ended(c, DATABASE_STANDBY_GONE) && has_ended(c, DATABASE_STANDBY_STRANDED);
+}
+
 bool events_are_resolved(const struct subject *s, const struct control_alert *a)
 {
     /* In a cluster, another node may have logged the event about its own disk or files. */
@@ -122,10 +127,9 @@ bool events_are_resolved(const struct subject *s, const struct control_alert *a)
     case EVENT_DATABASE_LOCKED:
     case EVENT_DATABASE_UNFIT:
     case EVENT_NODE_FROZEN: return is_database_working(s->c);
-    case EVENT_DATABASE_AWAITS_STANDBY: return has_ended(s->c, DATABASE_STANDBY_GONE);
+    case EVENT_DATABASE_AWAITS_STANDBY: return are_standbys_back(s->c);
     case EVENT_DATABASE_SLOW: return has_ended(s->c, DATABASE_SLOW);
-    case EVENT_DATABASE_UNSAFE:
-        return has_ended(s->c, DATABASE_UNSAFE) && has_ended(s->c, DATABASE_STANDBY_GONE);
+    case EVENT_DATABASE_UNSAFE: return has_ended(s->c, DATABASE_UNSAFE) && are_standbys_back(s->c);
     case EVENT_DATABASE_OLD_SNAPSHOT: return has_ended(s->c, DATABASE_OLD_SNAPSHOT);
     case EVENT_DATABASE_UNKEPT: return has_ended(s->c, DATABASE_UNKEPT);
     case EVENT_STORE_FULL: return is_database_working(s->c) && !s->has_faults;

@@ -61,11 +61,19 @@ bool database_standby_is_unusable(const struct subject *s, struct finding *f)
     offer(f, "command", "sudo -u postgres psql -xc 'TABLE pg_stat_replication'");
     if (store_has_condition(store, DATABASE_STANDBY_GONE, detail, sizeof(detail))) {
         f->headline = "A database standby is missing";
-        f->text = TEXT("A standby of the database is missing (%s). If it was promoted, make the "
-                       "old primary a standby. Otherwise start or rebuild it, or dismiss this "
-                       "alert if it was removed on purpose",
+        f->text = TEXT("A standby of the database is missing (%s). If it was promoted, rebuild "
+                       "the old primary as a standby. Otherwise start or rebuild it, or dismiss "
+                       "this alert if it was removed on purpose",
                        detail);
         offer(f, "dismiss", NULL);
+        return true;
+    }
+    if (store_has_condition(store, DATABASE_STANDBY_STRANDED, detail, sizeof(detail))) {
+        f->headline = "A database standby is not streaming";
+        f->text = TEXT("The database standby %s is connected, but receives nothing. Do not promote "
+                       "it. If it is a former primary, or its log reports a timeline that has "
+                       "forked, it can never follow: rebuild it with pg_basebackup",
+                       detail);
         return true;
     }
     if (!store_has_condition(store, DATABASE_STANDBY_BEHIND, detail, sizeof(detail)))

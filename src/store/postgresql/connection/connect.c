@@ -30,6 +30,7 @@ struct opening {
     PQconninfoOption *options; /* with what the environment and a service file add */
     char refusals[REFUSALS_MAX][ENGINE_TEXT];
     size_t refusal_count;
+    bool is_denied; /* see pg_connection.check_server */
 };
 
 /* ---- one server ------------------------------------------------------------------------------ */
@@ -185,9 +186,10 @@ static int set_up(struct pg_connection *conn, int64_t *identity)
     return X4_OK;
 }
 
-static int open_at(const struct opening *o, struct pg_server server)
+static int open_at(struct opening *o, struct pg_server server)
 {
     struct pg_connection *conn = o->conn;
+    int rc;
 
     conn->pq = start(o, &server);
     PQsetNoticeReceiver(conn->pq, pg_take_notice, conn);
@@ -200,7 +202,9 @@ static int open_at(const struct opening *o, struct pg_server server)
     detect_dead_server(o, NET_DATABASE_DEAD_MS);
     if (set_up(conn, &server.identity))
         return X4_ELOST;
-    if (conn->check_server && conn->check_server(conn))
+    rc = conn->check_server ? conn->check_server(conn) : X4_OK;
+    o->is_denied = rc == X4_EDENIED;
+    if (rc)
         return X4_ELOST;
     conn->server = server;
     return X4_OK;
@@ -250,7 +254,7 @@ static void join_refusals(const struct opening *o)
 
 static void try_server(struct opening *o, const struct pg_server *server)
 {
-    if (!o->conn->pq && open_at(o, *server))
+    if (!o->conn->pq && !o->is_denied && open_at(o, *server))
         refuse(o, server, o->conn->text);
 }
 
@@ -314,7 +318,7 @@ static void try_hosts(struct opening *o, bool last_good)
     const char *ports = pg_option(o->options, "port");
     const struct pg_server *last = &o->conn->server;
 
-    for (bool has_more = true; has_more && !o->conn->pq;) {
+    for (bool has_more = true; has_more && !o->conn->pq && !o->is_denied;) {
         struct pg_server server = {.identity = 0};
         bool is_last_good;
 
@@ -342,26 +346,38 @@ static int read_options(struct opening *o, const char *address)
     return o->options ? X4_OK : X4_ENOMEM;
 }
 
+static int open_one_of(struct opening *o, const char *address, const struct pg_server *only,
+                       bool tries_last_good)
+{
+    struct pg_connection *conn = o->conn;
+
+    pg_close(conn);
+    if (read_options(o, address)) {
+        free(o->address.uri);
+        return pg_drop(conn, x4_strerror(X4_ENOMEM));
+    }
+    memcpy(conn->schema, o->address.schema, sizeof(conn->schema));
+    if (only) {
+        try_server(o, only);
+    } else {
+        if (tries_last_good)
+            try_hosts(o, true);
+        try_hosts(o, false);
+    }
+    if (!conn->pq)
+        join_refusals(o);
+    PQconninfoFree(o->options);
+    free(o->address.uri);
+    return conn->pq ? X4_OK : X4_ELOST;
+}
+
 int pg_open(struct pg_connection *conn, const char *address, const char *name,
             const struct pg_server *only)
 {
-    struct opening o = {.conn = conn, .name = name};
+    return open_one_of(&(struct opening){.conn = conn, .name = name}, address, only, true);
+}
 
-    pg_close(conn);
-    if (read_options(&o, address)) {
-        free(o.address.uri);
-        return pg_drop(conn, x4_strerror(X4_ENOMEM));
-    }
-    memcpy(conn->schema, o.address.schema, sizeof(conn->schema));
-    if (only) {
-        try_server(&o, only);
-    } else {
-        try_hosts(&o, true);
-        try_hosts(&o, false);
-    }
-    if (!conn->pq)
-        join_refusals(&o);
-    PQconninfoFree(o.options);
-    free(o.address.uri);
-    return conn->pq ? X4_OK : X4_ELOST;
+int pg_open_other(struct pg_connection *conn, const char *address, const char *name)
+{
+    return open_one_of(&(struct opening){.conn = conn, .name = name}, address, NULL, false);
 }

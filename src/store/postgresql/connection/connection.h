@@ -83,7 +83,7 @@ struct pg_connection {
     /* May be NULL. Called at the end of each pg_commit(). */
     void (*observe)(void *observer, const struct pg_connection *conn, int result);
     /* May be NULL. Called by pg_open() for each writable server. To refuse the server, it closes
-     * the connection and returns an error. */
+     * the connection and returns an error. After X4_EDENIED, no further server is tried. */
     int (*check_server)(struct pg_connection *conn);
     void *observer;
     int role; /* for the observer's own use */
@@ -102,6 +102,8 @@ struct pg_connection {
  * says why each server has failed. */
 int pg_open(struct pg_connection *conn, const char *address, const char *name,
             const struct pg_server *only);
+/* Like pg_open(), but tries only the hosts of the address other than that of conn->server. */
+int pg_open_other(struct pg_connection *conn, const char *address, const char *name);
 void pg_close(struct pg_connection *conn);
 /* Closes the connection after a failure, and returns X4_ELOST. If why is NULL, the text of the
  * error comes from libpq. */

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Starts branches, decides whether commits may have been lost before a branch, and refuses
- * superseded servers (branches.h). */
+/* Starts branches, and decides whether commits may have been lost before a branch (branches.h). */
 #include "store/postgresql/node/branches.h"
 
 #include "base/units.h"
@@ -9,8 +8,6 @@
 #include "store/postgresql/sql/completeness.h"
 
 enum {
-    /* An operator stores this timeline to declare that the database was set back on purpose. */
-    TIMELINE_SET_BACK = -1,
     /* A failover within this time is taken to be automatic. After a longer outage, an operator may
      * have let the old primary continue without its synchronous standby. */
     FAILOVER_MS = MINUTE_MS,
@@ -18,11 +15,10 @@ enum {
     PLANNED_SWITCH_MS = 15 * MINUTE_MS,
 };
 
-#define META(name)    "(SELECT value FROM meta WHERE name = '" name "')"
-#define LATEST_BRANCH "(SELECT COALESCE(MAX(id), 0) FROM " PG_BRANCHES ")"
-#define OR_REPLACE    " ON CONFLICT (name) DO UPDATE SET value = excluded.value"
+#define META(name) "(SELECT value FROM meta WHERE name = '" name "')"
+#define OR_REPLACE " ON CONFLICT (name) DO UPDATE SET value = excluded.value"
 
-static struct pg_lineage known_lineage(struct engine_pg *e)
+struct pg_lineage pg_known_lineage(struct engine_pg *e)
 {
     struct pg_lineage lineage;
 
@@ -30,37 +26,6 @@ static struct pg_lineage known_lineage(struct engine_pg *e)
     lineage = e->exchange.lineage;
     pthread_mutex_unlock(&e->exchange.lock);
     return lineage;
-}
-
-/* ---- superseded servers ---------------------------------------------------------------------- */
-
-/* A restored dump and a database that was declared as set back are deliberate recoveries. Once a
- * node has used such a database, the row "recovered" lets the other nodes follow. */
-int pg_refuse_if_superseded(struct pg_connection *conn)
-{
-    /* clang-format off */
-    static const struct pg_statement can_read = {"",
-        "SELECT has_table_privilege(to_regclass('meta'), 'SELECT')"};
-    static const struct pg_statement ask = {"iii",
-        "SELECT " PG_HAS_BRANCH("$1") " AND NOT " PG_HAS_BRANCH("$2") " AND NOT (" PG_IS_COPIED ")"
-        " AND " META("timeline") " <> $3 AND COALESCE(" META("recovered") ", 0) < $2"};
-    /* clang-format on */
-    const struct pg_lineage known = known_lineage(conn->observer);
-    int64_t is_readable, is_superseded = false;
-    int rc;
-
-    if (known.latest == known.first)
-        return X4_OK;
-    rc = pg_run_int(conn, &can_read, NULL, &is_readable);
-    if (!rc && is_readable)
-        rc = pg_run_int(conn, &ask, PG_VALUES({known.first}, {known.latest}, {TIMELINE_SET_BACK}),
-                        &is_superseded);
-    if (is_superseded)
-        return pg_drop(conn, "the database is superseded: this node has used a server that was "
-                             "promoted or restored later; see RECOVERY in x400d(8)");
-    if (rc)
-        pg_close(conn);
-    return rc;
 }
 
 /* ---- noticing a change ----------------------------------------------------------------------- */
@@ -121,7 +86,7 @@ static enum change change_of(const struct database_state *s)
 {
     if (!s->latest_branch)
         return HARMLESS;
-    if (s->recorded_timeline == TIMELINE_SET_BACK)
+    if (s->recorded_timeline == PG_TIMELINE_SET_BACK)
         return SET_BACK;
     if (s->is_copied)
         return COPIED;
@@ -245,7 +210,7 @@ static int review_unconfirmed(struct pg_connection *conn)
     /* clang-format off */
     static const struct pg_statement ask = {"",
         "SELECT COUNT(*), bool_or(dead IS DISTINCT FROM 0), " META("unconfirmed since") " IS NOT NULL,"
-        " " META("unconfirmed since") ", " LATEST_BRANCH
+        " " META("unconfirmed since") ", " PG_LATEST_BRANCH
         " FROM meta m LEFT JOIN nodes ON m.name = 'unconfirmed ' || epoch"
         " WHERE m.name ~ '^unconfirmed [0-9]' AND (beat > value) IS NOT TRUE"};
     /* clang-format on */
@@ -295,9 +260,9 @@ static int send_new_branch(struct pg_connection *conn, const struct database_sta
 {
     /* clang-format off */
     static const struct pg_statement expect = {"i",
-        "SELECT" PG_UNLESS(LATEST_BRANCH " <> $1", PG_ESTALE, "modified concurrently: branch", "$1")};
+        "SELECT" PG_UNLESS(PG_LATEST_BRANCH " <> $1", PG_ESTALE, "modified concurrently: branch", "$1")};
     static const struct pg_statement add = {"iiiii",
-        "WITH new (id) AS (SELECT GREATEST($1, $2 + 1, " LATEST_BRANCH " + 1))"
+        "WITH new (id) AS (SELECT GREATEST($1, $2 + 1, " PG_LATEST_BRANCH " + 1))"
         " INSERT INTO meta SELECT 'branch ' || id, " META("epoch") " FROM new"
         " UNION ALL VALUES ('timeline', $3), ('system', $4)"
         " UNION ALL SELECT 'recovered', id FROM new WHERE $5 = 1" OR_REPLACE};
@@ -323,8 +288,8 @@ static int send_new_branch(struct pg_connection *conn, const struct database_sta
 static int try_to_follow(struct engine_pg *e, struct pg_connection *conn,
                          const struct pg_node_run *run)
 {
-    static const struct pg_statement get_latest = {"", "SELECT " LATEST_BRANCH};
-    const struct pg_lineage known = known_lineage(e);
+    static const struct pg_statement get_latest = {"", "SELECT " PG_LATEST_BRANCH};
+    const struct pg_lineage known = pg_known_lineage(e);
     struct database_state s = {0};
     struct evidence evidence = {0};
     int64_t latest, version;

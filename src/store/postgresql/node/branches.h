@@ -18,6 +18,10 @@ struct pg_node_run;
     "(SELECT substr(name, 8)::BIGINT AS id, value AS last_epoch FROM meta"                         \
     " WHERE name ~ '^branch [0-9]+$' OFFSET 0) branches"
 #define PG_HAS_BRANCH(id) "EXISTS (SELECT FROM meta WHERE name = 'branch ' || " id ")"
+#define PG_LATEST_BRANCH  "(SELECT COALESCE(MAX(id), 0) FROM " PG_BRANCHES ")"
+
+/* An operator stores this timeline to declare that the database was set back on purpose. */
+enum { PG_TIMELINE_SET_BACK = -1 };
 
 /* What a node knows about the branches of its database. The members are 0 if it knows nothing. */
 struct pg_lineage {
@@ -26,8 +30,7 @@ struct pg_lineage {
     int64_t joined; /* the branch on which the node's run began */
 };
 
-/* Closes a new connection and fails if its server is superseded; see pg_connection.check_server. */
-int pg_refuse_if_superseded(struct pg_connection *conn);
+struct pg_lineage pg_known_lineage(struct engine_pg *e);
 /* Starts a new branch if the database needs one, and remembers the latest branch. `run` is the
  * node's evidence that no commits are missing. Call this before the node writes to a server, and
  * before a copy is marked as the original. */

@@ -8,6 +8,7 @@
  * contents whose owners have not arrived yet. */
 #include "os/clock/clock.h"
 #include "store/postgresql/node/node.h"
+#include "store/postgresql/node/superseded.h"
 
 #include <stdio.h>
 

@@ -88,7 +88,7 @@ int pg_check_health(struct engine_pg *e, struct pg_connection *conn)
 
     if (rc)
         return rc;
-    e->is_synchronous = pg_int(&row);
+    pg_set_condition(e, DATABASE_SYNCHRONOUS, pg_int(&row) ? "" : NULL);
     pg_set_condition(e, DATABASE_UNSAFE, pg_text(&row));
     pg_set_condition(e, DATABASE_AWAITS_STANDBY, pg_text(&row));
     watch_snapshot(e, &row);

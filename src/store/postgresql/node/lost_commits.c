@@ -22,7 +22,7 @@ enum { SAMPLE_MS = 100, TIME_TEXT = 32 };
  * node's next start does not report the loss again. */
 #define TOPIC       "'" DATABASE_LOSSES "'"
 #define UNTOLD      PG_UNREPORTED
-#define POSSIBLE    "possible "
+#define POSSIBLE    DATABASE_LOSS_POSSIBLE
 #define IS_POSSIBLE "name LIKE '" POSSIBLE "%'"
 /* x400-backup leaves the note "0", which covers the time until the restore. */
 #define HAS_NOTE_OF_RESTORE                                                                        \
@@ -69,8 +69,9 @@ void pg_current_run(struct engine_pg *e, struct pg_node_run *out)
     if (is_new)
         h->samples[h->count++] = now;
     h->epoch = e->base.epoch;
-    *out = (struct pg_node_run){*h, e->exchange.lineage, .is_complete = true,
-                                .was_synchronous = e->is_synchronous};
+    *out =
+        (struct pg_node_run){*h, e->exchange.lineage, .is_complete = true,
+                             .was_synchronous = e->exchange.conditions[DATABASE_SYNCHRONOUS].holds};
     pthread_mutex_unlock(&e->exchange.lock);
 }
 

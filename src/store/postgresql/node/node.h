@@ -146,6 +146,8 @@ struct engine_pg {
     struct pg_reader reader;
     struct pg_thread watcher;
     struct pg_thread maintenance;
+    struct pg_thread scout; /* asks the other servers of the address; see superseded.h */
+    int scouted_fd;         /* an eventfd that the scout signals after each round */
     struct pg_exchange exchange;
     struct {
         _Atomic int64_t xmin, since_ms;
@@ -153,6 +155,7 @@ struct engine_pg {
     struct {
         bool are_expected;
         int64_t position, moved_ms; /* of the standby that is furthest behind */
+        int64_t idle_since_ms;      /* 0 while all standbys are receiving the WAL */
     } standbys;                     /* maintained by the watcher thread */
     struct {
         int fd;
@@ -166,7 +169,7 @@ struct engine_pg {
     _Atomic uint32_t contents_drawn; /* content numbers that both writers have used */
     atomic_bool upkeep;              /* this node performs cluster-wide maintenance */
     atomic_bool wants_poll;
-    atomic_bool is_synchronous;       /* commits wait for a standby */
+    atomic_bool has_marked_database;  /* The scout has found the database to be superseded. */
     atomic_bool awaits_confirmations; /* see pg_review_unconfirmed() */
     _Atomic int64_t size, reusable;   /* octets of our files, and free octets within them */
 };
@@ -228,7 +231,7 @@ int pg_end_stalled(struct pg_connection *conn);
     " AND CASE WHEN state IS NULL"                                                                 \
     "  THEN application_name !~ '^(pg_basebackup|pg_receive|pg_probackup|barman|wal-g)'"           \
     "  ELSE replay_lsn IS NOT NULL END"
-/* Sets the conditions about standbys that are gone or behind. */
+/* Sets the conditions about standbys that are gone, not streaming or behind. */
 void pg_review_standbys(struct engine_pg *e, struct pg_connection *conn);
 
 /* ---- notifications.c ---- */

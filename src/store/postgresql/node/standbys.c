@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out whether the database's standbys are connected and up to date.
+/* Finds out whether the database's standbys are streaming and up to date.
  *
  * The server forgets a standby that disconnects, so the names of the standbys are kept in a note
  * (DATABASE_STANDBYS). Only their number is compared, because the servers exchange their roles in a
@@ -11,19 +11,20 @@
 
 #include <stdio.h>
 
-enum { BEHIND_S = 30 };
+enum { BEHIND_S = 30, STRANDED_S = 10 };
 
 /* clang-format off */
 
-/* The positions and lags are NULL unless our role has pg_read_all_stats. Every standby must receive
+/* The states, positions and lags are NULL unless our role has pg_read_all_stats. Every standby must receive
  * the WAL promptly, but only one must replay it promptly, because others may be delayed on
- * purpose. */
+ * purpose. A standby whose history has diverged stays connected in the state "startup". */
 static const struct pg_statement ask = {"i",
     "WITH s AS (SELECT application_name AS name, *" PG_FROM_STANDBYS "),"
     " known AS (SELECT jsonb_array_elements_text(convert_from(json, 'SQL_ASCII')::JSONB) AS name FROM notes"
     "  WHERE topic = '" DATABASE_STANDBYS "' AND name = '" DATABASE_STANDBYS_KEY "')"
     " SELECT connected.*, expected.*,"
-    "  (SELECT MIN(name) FROM s WHERE state = 'catchup' OR EXTRACT(EPOCH FROM GREATEST(flush_lag,"
+    "  (SELECT MIN(name) FROM s WHERE state NOT IN ('streaming', 'catchup')),"
+    "  (SELECT MIN(name) FROM s WHERE state <> 'streaming' OR EXTRACT(EPOCH FROM GREATEST(flush_lag,"
     "   (SELECT MIN(COALESCE(replay_lag, '0')) FROM s))) > $1), slowest.*"
     " FROM (SELECT COUNT(DISTINCT name), string_agg(DISTINCT name, ', '), jsonb_agg(DISTINCT name)::TEXT FROM s) connected,"
     "  (SELECT COUNT(*), string_agg(name, ', ') FROM known) expected"
@@ -36,6 +37,7 @@ static const struct pg_statement ask = {"i",
 struct standbys {
     int64_t connected, expected;
     const char *connected_names, *connected_json, *expected_names;
+    const char *idle; /* is neither streaming nor catching up */
     const char *lagging;
     const char *slowest; /* the standby with the oldest unconfirmed WAL */
     int64_t slowest_position;
@@ -51,6 +53,7 @@ static struct standbys standbys_of(const PGresult *rows)
     s.connected_json = pg_text(&row);
     s.expected = pg_int(&row);
     s.expected_names = pg_text(&row);
+    s.idle = pg_text(&row);
     s.lagging = pg_text(&row);
     s.slowest = pg_text(&row);
     s.slowest_position = pg_int(&row);
@@ -67,9 +70,22 @@ static const char *find_stalled(struct engine_pg *e, const struct standbys *s)
     return clock_ms() - e->standbys.moved_ms > BEHIND_S * SECOND_MS ? s->slowest : NULL;
 }
 
+/* A healthy standby is idle too, for a moment, when it moves on to a new timeline. */
+static const char *find_stranded(struct engine_pg *e, const struct standbys *s)
+{
+    if (!s->idle) {
+        e->standbys.idle_since_ms = 0;
+        return NULL;
+    }
+    if (!e->standbys.idle_since_ms)
+        e->standbys.idle_since_ms = clock_ms();
+    return clock_ms() - e->standbys.idle_since_ms > STRANDED_S * SECOND_MS ? s->idle : NULL;
+}
+
 static void set_conditions(struct engine_pg *e, const struct standbys *s)
 {
     const char *stalled = find_stalled(e, s);
+    const char *stranded = find_stranded(e, s);
     char gone[ENGINE_TEXT] = "", behind[ENGINE_TEXT] = "";
 
     if (s->connected < s->expected)
@@ -83,6 +99,7 @@ static void set_conditions(struct engine_pg *e, const struct standbys *s)
                  s->lagging, BEHIND_S);
     pthread_mutex_lock(&e->exchange.lock);
     pg_set_condition_locked(e, DATABASE_STANDBY_GONE, *gone ? gone : NULL);
+    pg_set_condition_locked(e, DATABASE_STANDBY_STRANDED, stranded);
     pg_set_condition_locked(e, DATABASE_STANDBY_BEHIND, *behind ? behind : NULL);
     pthread_mutex_unlock(&e->exchange.lock);
 }
