@@ -108,16 +108,17 @@ remove_empty_restored_folders() { # WRITER UNIT
 
 # ---- replacing the whole state -----------------------------------------------------------------------
 
-# With these times, x400drop also diverts the mail that was in the mailbox or in a queue at the backup.
-# It recognises queued mail by the time of submission, which comes from the sender's clock.
+# With these times, x400drop also diverts the mail that may have been collected (core/restored.h). It
+# recognises resent mail by the time of submission, which comes from the sender's clock.
 record_restore_times() { # WRITER UNIT
-    local now queued
-    now=$(date +%s)
+    local now_ms now queued
+    now_ms=$(date +%s%3N) now=$((now_ms / 1000))
     queued=$(($(date -r "$WORK/SHA256SUMS" +%s) + sender_clock_tolerance_s))
     [ "$queued" -le "$now" ] || queued=$now
     [ ! -d "${STATE[$2]}/.work" ] ||
-        append_in_state "$@" .work/restored <<<"{\"time-ms\": ${now}000, \"queued-ms\": ${queued}000}"
-    echo "$2: mail submitted before $(date -ud "@$queued" +%FT%TZ) may have been collected, and will go to restored-in"
+        append_in_state "$@" .work/restored \
+            <<<"{\"time-ms\": $now_ms, \"queued-ms\": ${queued}000, \"counter-floor\": $now_ms}"
+    echo "$2: mail that an application may already have collected will go to restored-in"
 }
 
 extract_drop_folders() { # WRITER UNIT

@@ -106,7 +106,8 @@ int control_watch(struct control *c)
     if (c->link)
         cluster_link_start(c->link);
     error = connectors_load_pauses(c->p.connectors);
-    if (!error && c->lost_span) { /* The first count must find the alarm about a restore. */
+    /* The first count must find the alarm about a restore. */
+    if (!error && c->lost_span && !c->cluster_view) {
         control_flush_events(c);
         store_flush(control_store(c));
     }

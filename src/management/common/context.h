@@ -69,6 +69,7 @@ struct control {
     /* The period whose mail was lost by restoring a backup (API type LostSpan), or NULL. Companion
      * services use it to identify which of their submissions were lost. */
     json_t *lost_span;
+    json_t *last_loss;     /* the API type LastLoss, or NULL */
     struct traces *traces; /* owned by traces/; NULL before control_watch() */
     struct flow_watch *flow_watch;
     struct silence_watch *silence_watch;

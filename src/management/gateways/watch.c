@@ -19,6 +19,7 @@
 #include "management/common/working_time.h"
 #include "mta/core/clock.h"
 #include "mta/core/notes.h"
+#include "store/database.h"
 
 #include <stdio.h>
 
@@ -294,6 +295,9 @@ static bool accept_agent_report(struct gateways *all, const struct conf_object *
         strcmp(x4_json_text_or(last, "folders", folders), folders) == 0 || is_silent(all, last);
 
     json_object_set_new(report, "address", json_string(conf_recipient_address(mailbox)));
+    json_object_set_new(report, "synchronous",
+                        json_boolean(store_has_condition(control_store(all->task.c),
+                                                         DATABASE_SYNCHRONOUS, NULL, 0)));
     if (x4_json_flag(report, "starting"))
         keep_previous_faults(report, last);
     if (is_free)
@@ -334,6 +338,23 @@ static const char *working_days_of(const struct mta *mta, const struct conf_obje
     return conf_str(mta_server(mta), "working-days");
 }
 
+/* Returns the API type LastDropReport, or NULL. Restored drop folders learn from it how long their
+ * predecessor went on fetching mail. */
+static json_t *last_report_json(struct gateways *all, const struct conf_object *mailbox)
+{
+    json_t *current = by_mailbox(all);
+    const json_t *last = json_object_get(current, mailbox->dn);
+    json_t *json = NULL;
+
+    if (x4_json_text(last, "folders"))
+        json = json_pack("{s:s, s:I, s:b, s:b}", "folders", x4_json_text(last, "folders"),
+                         "heard-ms", (json_int_t)x4_json_int(last, "heard-ms"), "stopped",
+                         x4_json_int(last, "valid-s") == 0, "synchronous",
+                         x4_json_flag(last, "synchronous"));
+    json_decref(current);
+    return json;
+}
+
 static void receive_agent_report(struct gateways *all, json_t *body, struct admin_reply *reply)
 {
     const char *name;
@@ -357,9 +378,11 @@ static void receive_agent_report(struct gateways *all, json_t *body, struct admi
         return;
     if (folders && !accept_agent_report(all, mailbox, body, reply))
         return;
-    admin_reply_json(reply, json_pack("{s:I, s:s, s:s, s:O*, s:s*}", "valid-s", valid_s, "mailbox",
-                                      mailbox->dn, "address", conf_recipient_address(mailbox),
-                                      "lost-span", all->task.c->lost_span, "working-days",
+    admin_reply_json(reply, json_pack("{s:I, s:s, s:s, s:O*, s:O*, s:o*, s:s*}", "valid-s", valid_s,
+                                      "mailbox", mailbox->dn, "address",
+                                      conf_recipient_address(mailbox), "lost-span",
+                                      all->task.c->lost_span, "last-loss", all->task.c->last_loss,
+                                      "last-report", last_report_json(all, mailbox), "working-days",
                                       working_days_of(control_mta(all->task.c), mailbox)));
 }
 

@@ -1,7 +1,7 @@
 x400drop = executable('x400drop',
   ['main.c',
    'core/context.c', 'core/expiry_clock.c', 'core/failure.c', 'core/fault.c',
-   'core/files.c', 'core/folders.c', 'core/path.c',
+   'core/files.c', 'core/folders.c', 'core/path.c', 'core/restored.c',
    'core/interchanges.c', 'core/watched_files.c',
    'settings/name_pattern.c', 'settings/partners.c', 'settings/settings.c',
    'mailbox/client.c', 'mailbox/local.c', 'mailbox/password.c',

@@ -72,6 +72,10 @@ class Drop(Daemon):
         assert status == 0, said
         return self
 
+    def publish_without_deleting(self, entry):
+        """Kills x400drop after it has marked that mailbox entry as read, just before the deletion."""
+        assert self.run('--once', LD_PRELOAD=FAULTY, KILL_ON=f'"id":"{entry["id"]}"}}')[0] == -9
+
     def put(self, partner, name, octets=ORDER):
         out = self.folders / partner / 'out'
         out.mkdir(parents=True, exist_ok=True)
@@ -91,6 +95,11 @@ class Drop(Daemon):
                 (folder / name).unlink()
                 (folder / f'{name}.json').unlink()
         return taken
+
+    def subjects(self, folders):
+        """The subjects of the files in the folders that match the pattern, in order of their names."""
+        paths = sorted(self.folders.glob(f'{folders}/*.json'))
+        return [json.loads(path.read_bytes())['subject'] for path in paths]
 
     def find(self, *criteria):
         status, said = self.run('find', '--json', *criteria)

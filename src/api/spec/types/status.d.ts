@@ -31,6 +31,24 @@ declare namespace Api {
     until: string;
   }
 
+  /** The latest restore of the store, or loss of commits, even if it has been acknowledged. */
+  interface LastLoss {
+    /** When the restored or promoted store came into use, rounded down to whole seconds. */
+    'until-ms': Instant;
+    /** False if x400d merely cannot rule out the loss. */
+    certain: boolean;
+  }
+
+  /** The latest report that x400d has recorded from the drop folders of a mailbox. */
+  interface LastDropReport {
+    folders: string;
+    'heard-ms': Instant;
+    /** True if x400drop sent the report as it stopped. */
+    stopped: boolean;
+    /** True if commits were waiting for a synchronous standby at that time. */
+    synchronous: boolean;
+  }
+
   interface BackupState {
     /** False for a PostgreSQL store, which is backed up with the PostgreSQL tools. */
     possible: boolean;
@@ -334,6 +352,9 @@ declare namespace Api {
         /** True if routing prefers other connectors while a gateway reports `probation`. */
         'heeds-probation'?: boolean;
         'lost-span'?: LostSpan;
+        'last-loss'?: LastLoss;
+        /** A request without `folders` is not recorded, and so gets the previous report. */
+        'last-report'?: LastDropReport;
       };
     };
     /** One result for each notification channel, in order of completion. */

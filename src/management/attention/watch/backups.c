@@ -2,6 +2,7 @@
 /* Alerts for overdue or failed backups and for restores, and the backup age metric (backups.h). */
 #include "management/attention/watch/backups.h"
 
+#include "base/quantity.h"
 #include "base/units.h"
 #include "management/attention/rules/rules.h"
 #include "management/common/context.h"
@@ -27,9 +28,27 @@ struct backup_watch {
     int64_t losses;  /* the last result of control_count_losses() */
 };
 
+/* A member of the notes that is computed when they are read. It has the API type LastLoss. */
+#define LAST_LOSS "last-loss"
+
+static int64_t time_of(const char *text)
+{
+    return instant_read(text, 0, 0).ms;
+}
+
+static void add_loss(json_t *notes, int64_t until_ms, bool is_certain)
+{
+    const int64_t known_ms = x4_json_int(json_object_get(notes, LAST_LOSS), "until-ms");
+
+    if (until_ms > known_ms || (until_ms == known_ms && is_certain))
+        json_object_set_new(
+            notes, LAST_LOSS,
+            json_pack("{s:I, s:b}", "until-ms", (json_int_t)until_ms, "certain", is_certain));
+}
+
 /* Adapter for a released format: a node stores the period of its lost commits as a fixed sentence,
  * which nodes of 0.5 also read. This parses the sentence, and widens BACKUP_LOST_SPAN so that it
- * covers all unacknowledged losses. */
+ * covers all unacknowledged losses. LAST_LOSS also counts the acknowledged ones. */
 static bool add_lost_commits(void *notes, const struct store_note *note)
 {
     const json_t *span = json_object_get(notes, BACKUP_LOST_SPAN);
@@ -41,9 +60,12 @@ static bool add_lost_commits(void *notes, const struct store_note *note)
 
     snprintf(text, sizeof(text), "%.*s", SLICE_ARG(note->json));
     times = strstr(text, " stored from ");
-    if (!is_unacknowledged || !times)
+    if (!times || sscanf(times, " stored from %20s to %20s", from, until) != 2)
         return true;
-    if (sscanf(times, " stored from %20s to %20s", from, until) != 2)
+    /* The sentence rounds the end up, so its last second may already have new mail. */
+    add_loss(notes, time_of(until) - SECOND_MS,
+             !slice_has_prefix(note->key, DATABASE_LOSS_POSSIBLE));
+    if (!is_unacknowledged)
         return true;
     if (strcmp(from, first) < 0)
         first = from;
@@ -56,7 +78,13 @@ static bool add_lost_commits(void *notes, const struct store_note *note)
 
 static int read_notes(struct store *reader, void *watch)
 {
-    return mta_notes_read(reader, BACKUP_NOTES, ((struct backup_watch *)watch)->fetched);
+    json_t *notes = ((struct backup_watch *)watch)->fetched;
+    const int error = mta_notes_read(reader, BACKUP_NOTES, notes);
+    const char *restored = x4_json_text(json_object_get(notes, BACKUP_LOST_SPAN), "until");
+
+    if (restored)
+        add_loss(notes, time_of(restored), true);
+    return error;
 }
 
 /* Reads the backup notes in a cluster, where any node may have made a backup. Notes about a restore
@@ -69,6 +97,7 @@ static int read_shared_notes(struct store *reader, void *watch)
 
     json_object_del(notes, BACKUP_ALARM);
     json_object_del(notes, BACKUP_LOST_SPAN);
+    json_object_del(notes, LAST_LOSS);
     if (error)
         return error;
     return store_scan_notes(reader, &losses, add_lost_commits, notes);
@@ -100,6 +129,7 @@ static void notes_fetched(void *ctx, int result)
     json_object_update(w->notes, w->fetched);
     load_failure(c, w->fetched);
     c->lost_span = json_object_get(w->notes, BACKUP_LOST_SPAN);
+    c->last_loss = json_object_get(w->notes, LAST_LOSS);
     if (json_object_get(w->fetched, BACKUP_ALARM))
         CONTROL_EVENT(c, EVENT_STORE_RESTORED,
                       EV_STR("from", x4_json_text_or(c->lost_span, "from", "")),
@@ -162,8 +192,8 @@ struct backup_watch *backup_watch_new(struct control *c)
     if (w && !mta_is_inquiry(control_mta(c))) {
         w->notes = task_keep(w, json_object());
         w->fetched = task_keep(w, json_object());
-        if (!c->cluster_view) /* Read synchronously, so that the first status shows a restore. */
-            notes_fetched(w, read_notes(control_store(c), w));
+        /* Read synchronously, so that the first answers already show a restore. */
+        notes_fetched(w, (c->cluster_view ? read_shared_notes : read_notes)(control_store(c), w));
         task_wake_in(w, w->read_at ? MINUTE_MS : 0);
     }
     return w;

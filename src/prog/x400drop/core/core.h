@@ -31,6 +31,7 @@ enum {
     DROP_RETRY_MS = 5000, /* the usual pause after a failure */
     DROP_WATCHES = 8,     /* the top folder, ".work" and its permanent subfolders */
     DROP_LARGE_FILE = 4 * MIB,
+    DROP_REPORT_EVERY_MS = 30 * SECOND_MS, /* the interval of the status reports to x400d */
 };
 
 struct partner {
@@ -111,8 +112,7 @@ struct drop {
     int work;               /* a descriptor of ".work" */
     const char *folders_id; /* lets x400d distinguish these folders from others */
     int64_t restored_ms;    /* when x400-backup restored the folders; 0: never */
-    /* Mail submitted before this time may be in the queues of the restored backup. */
-    int64_t queued_ms;
+    json_t *restore;        /* the record of that restore, or NULL; see restored.h */
     struct path_watch *watches[DROP_WATCHES];
     bool folders_record_first_listing; /* False if release 0.4 or earlier has created them. */
     json_t *previously_fetched;        /* see incoming/previously_fetched.h */

@@ -5,6 +5,7 @@
 #include "base/words.h"
 #include "os/path_watch/path_watch.h"
 #include "prog/x400drop/core/fault.h"
+#include "prog/x400drop/core/restored.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -152,7 +153,7 @@ static int lock(struct drop *d)
 static int load_identity(struct drop *d)
 {
     const struct path path = {WORK "/identity"};
-    json_t *identity, *restored;
+    json_t *identity;
     int error = file_load_json(d->context, path, &identity);
 
     if (error == X4_ENOTFOUND) {
@@ -162,10 +163,7 @@ static int load_identity(struct drop *d)
     d->folders_id = arena_str(&d->permanent, slice_str(x4_json_text_or(identity, "id", "")));
     d->folders_record_first_listing = x4_json_flag(identity, "records-first-listing");
     json_decref(identity);
-    file_load_json(d->context, path_of(WORK "/restored"), &restored);
-    d->restored_ms = x4_json_int(restored, "time-ms");
-    d->queued_ms = x4_json_int(restored, "queued-ms");
-    json_decref(restored);
+    restored_load(d);
     return error;
 }
 
@@ -289,6 +287,7 @@ void folders_close(struct drop *d)
 {
     for (size_t i = 0; i < DROP_WATCHES; i++)
         path_watch_free(&d->watches[i]);
+    x4_json_replace(&d->restore, NULL);
 }
 
 int folders_open(struct drop *d)

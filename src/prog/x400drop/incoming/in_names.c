@@ -9,13 +9,19 @@
 /* The suffix of a marker file until it is published. safe_name() never produces '+'. */
 #define MARKER "+marker"
 
-/* The counter is flushed before it is used, so a crash can skip a number but never repeat one. */
+/* The counter is flushed before it is used, so a crash can skip a number but never repeat one.
+ *
+ * A restored counter is out of date, and so is any fixed step beyond it if the same copy is
+ * restored again. x400-backup therefore sets a floor, the time of the restore in milliseconds,
+ * which grows faster than files can arrive. */
 static int next_counter(struct drop *d, struct path *value)
 {
     const struct path path = {WORK "/counter"};
     json_t *counter;
     int error = file_load_json(d->context, path, &counter);
-    const json_int_t number = x4_json_int(counter, "last") + 1;
+    const int64_t last = x4_json_int(counter, "last");
+    const int64_t floor = x4_json_int(d->restore, "counter-floor");
+    const json_int_t number = (last > floor ? last : floor) + 1;
 
     json_decref(counter);
     counter = json_pack("{s:I}", "last", number);

@@ -8,6 +8,7 @@
 #include "prog/x400drop/incoming/incoming.h"
 
 #include "prog/x400drop/core/fault.h"
+#include "prog/x400drop/core/restored.h"
 #include "prog/x400drop/incoming/duplicates.h"
 #include "prog/x400drop/incoming/in_names.h"
 #include "prog/x400drop/incoming/notification.h"
@@ -146,6 +147,7 @@ static int process_fetched(struct drop *d, struct fetch *f)
 
     arena_reset(&d->context->scratch);
     arrival.was_fetched_before = is_previously_fetched(d, f->listed);
+    arrival.was_unfetched = drop_has_provider(d) && listed_is_unfetched(f->listed);
     if (x4_json_text_is(f->entry, "kind", "report")) {
         bool is_ours = false;
         const int error = submission_apply_report(d, f->entry, &is_ours);
@@ -161,15 +163,21 @@ static int process_fetched(struct drop *d, struct fetch *f)
 
 /* ---- from ARRIVED to "in" -------------------------------------------------------------------- */
 
-/* Mail that was delivered before the folders were restored, or was queued when they were backed up,
- * may have been in "in" already. */
-static bool may_be_restored(const struct drop *d, const char *key, const json_t *manifest)
+/* Returns true if the mail may have been in "in" before the folders were restored. */
+static bool may_have_been_seen(const struct drop *d, const char *key, const json_t *manifest)
 {
+    const struct seen_limits limits = restored_seen_limits(d, d->client->mailbox);
+    const int64_t accepted_ms = x4_json_int(manifest, "accepted-ms");
     const int64_t submitted_ms = x4_json_int(manifest, "submitted-ms");
 
-    if (strcmp(key, arrival_key_at(d->restored_ms, 0).text) < 0)
+    /* The manifest itself may have been restored, so it matters when the entry was still new. */
+    if (x4_json_int(manifest, "unfetched-ms") > d->restored_ms)
+        return false;
+    if (submitted_ms > 0 && submitted_ms < limits.submitted_ms)
         return true;
-    return submitted_ms > 0 && submitted_ms < d->queued_ms;
+    if (accepted_ms)
+        return accepted_ms < limits.accepted_ms;
+    return strcmp(key, arrival_key_at(limits.accepted_ms, 0).text) < 0;
 }
 
 static void log_arrival(struct drop *d, const json_t *manifest, const char *name)
@@ -206,7 +214,7 @@ static int publish_file(struct drop *d, const char *key, const json_t *manifest,
         review_folder = BOUNCES;
     else if (x4_json_flag(manifest, PREVIOUSLY_FETCHED))
         review_folder = PREVIOUSLY_FETCHED;
-    else if (may_be_restored(d, key, manifest))
+    else if (may_have_been_seen(d, key, manifest))
         review_folder = "restored-in";
     to = path_of("%s/%s", x4_json_text_or(manifest, "partner", ""),
                  review_folder ? review_folder : "in");

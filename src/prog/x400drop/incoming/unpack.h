@@ -18,6 +18,7 @@ struct arrival {
     struct path fingerprint;  /* see duplicates.h; empty for a report */
     struct slice envelope;    /* the delivery envelope; only with P7 */
     bool was_fetched_before;  /* Another client fetched it; see previously_fetched.h. */
+    bool was_unfetched;       /* The provider states that no client has fetched it. */
 };
 
 /* The key of a mailbox entry. It includes the delivery time, because a new store uses the same

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "conf/directory/index/typed_address.h"
 #include "prog/x400drop/core/fault.h"
+#include "prog/x400drop/core/restored.h"
 #include "prog/x400drop/settings/settings.h"
 #include "ua/submission.h"
 
@@ -96,8 +97,20 @@ static int64_t device_of_folders(const struct drop *d)
     return fstat(d->context->root, &top) == 0 ? (int64_t)top.st_dev : 0;
 }
 
+/* x400d does not record a request that names no folders. */
+static int fetch_last_report(struct drop *d, const char *name)
+{
+    json_t *question = json_pack("{s:s}", "drop-mailbox", name);
+    const int error = send_report(d->client, question);
+
+    if (!error)
+        restored_keep_last_report(d, d->client->mailbox);
+    json_decref(question);
+    return error;
+}
+
 /* Release 0.5 of x400d reads "stuck" and "look" instead of "faults", and rejects a long report. */
-static int observe_as(struct drop *d, const char *name, int64_t valid_s)
+static int report_status(struct drop *d, const char *name, int64_t valid_s)
 {
     json_t *faults = faults_list(d, FOR_X400D);
     const char *stuck = first_text(d, faults, ALERT_CRITICAL);
@@ -118,6 +131,20 @@ static int observe_as(struct drop *d, const char *name, int64_t valid_s)
     if (error == X4_EINVAL && json_object_del(report, "faults") == 0)
         error = send_report(d->client, report);
     json_decref(report);
+    return error;
+}
+
+/* The name is copied, because it may point into the answer that each request replaces. */
+static int observe_as(struct drop *d, const char *name, int64_t valid_s)
+{
+    json_t *copy = json_string(name);
+    int error = X4_OK;
+
+    if (restored_needs_last_report(d))
+        error = fetch_last_report(d, json_string_value(copy));
+    if (!error)
+        error = report_status(d, json_string_value(copy), valid_s);
+    json_decref(copy);
     return error;
 }
 

@@ -5,6 +5,7 @@
 #include "daemon/daemon.h"
 #include "prog/x400drop/core/expiry_clock.h"
 #include "prog/x400drop/core/fault.h"
+#include "prog/x400drop/core/restored.h"
 #include "prog/x400drop/incoming/duplicates.h"
 #include "prog/x400drop/incoming/incoming.h"
 #include "prog/x400drop/mailbox/worker.h"
@@ -24,7 +25,6 @@ enum {
     STOP_WAIT_MS = 2 * SECOND_MS, /* for a request that is in progress at SIGTERM */
     FIRST_STATUS_MS = 2 * SECOND_MS,
     OPEN_FILES = 256,
-    OBSERVE_EVERY_MS = 30 * SECOND_MS,
     OVERDUE_CHECK_EVERY_MS = 10 * MINUTE_MS,
     EXPIRE_EVERY_MS = HOUR_MS,
 };
@@ -56,7 +56,7 @@ static void observe_if_due(struct drop *d, struct schedule *s)
     if (drop_has_provider(d) ? d->client->connect_failed : !d->client->is_online)
         s->was_offline = true;
     d->faults_changed = false;
-    s->observe_ms = clock_ms() + OBSERVE_EVERY_MS;
+    s->observe_ms = clock_ms() + DROP_REPORT_EVERY_MS;
     fault = fault_first(d);
     daemon_notify_status(fault ? failure_text_without_name(&fault->failure).text
                                : "running normally");
@@ -81,7 +81,7 @@ static void check_overdue_if_due(struct drop *d, struct schedule *s)
     fault_set(d, FAULT_NO_REPORT, "", submissions_check_reports(d));
     fault_set(d, FAULT_NO_NOTIFICATION, "", submissions_check_notifications(d));
     has_overdue = fault_find(d, FAULT_NO_REPORT, "") || fault_find(d, FAULT_NO_NOTIFICATION, "");
-    s->overdue_ms = clock_ms() + (has_overdue ? OBSERVE_EVERY_MS : OVERDUE_CHECK_EVERY_MS);
+    s->overdue_ms = clock_ms() + (has_overdue ? DROP_REPORT_EVERY_MS : OVERDUE_CHECK_EVERY_MS);
 }
 
 /* The configuration is read only at startup, so warn that a later edit is not in effect yet. */
@@ -281,6 +281,16 @@ static void stop_workers(struct drop *d)
     d->context->failure = result;
 }
 
+static void record_end_of_run(struct drop *d)
+{
+    const struct failure result = d->context->failure;
+
+    if (backup_allows_round(d) && folders_check_in_place(d) == X4_OK)
+        restored_record_end_of_run(d, d->client->mailbox);
+    backup_end_round(d);
+    d->context->failure = result;
+}
+
 int service_run(struct drop *d)
 {
     static struct worker sending, fetching;
@@ -309,6 +319,7 @@ int service_run(struct drop *d)
     start_health_reports(d);
     error = run_rounds(d);
     stop_workers(d);
+    record_end_of_run(d);
     d->client->backend->disconnect(d->client); /* on_request_progress() needs the log. */
     faults_free(d);
     x4_json_replace(&d->previously_fetched, NULL);
