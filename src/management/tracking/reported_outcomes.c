@@ -182,6 +182,9 @@ static int show_outcomes(struct tracked_message *m, const struct mts_message_evi
         if (r->report)
             show_report(state->json, e, r,
                         json_array_get(m->reports, (size_t)(r->report - e->reports)));
+        /* Our own reports can be evidence too, but "report" means that another MTA sent it. */
+        if (json_object_get(m->own_reports, x4_json_text(state->json, "report")))
+            json_object_del(state->json, "report");
         if (is_shown_as_alias(r))
             is_alias_target[r->report->named] = true;
         if (r->has_failed_member)

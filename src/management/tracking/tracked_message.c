@@ -284,6 +284,14 @@ static void add_report(struct tracked_message *m, const struct meaning *meaning,
         buf_fail(&m->states, X4_ENOMEM);
 }
 
+static void add_own_report(struct tracked_message *m, const json_t *detail)
+{
+    if (!m->own_reports)
+        m->own_reports = json_object();
+    if (json_object_set_new(m->own_reports, x4_json_text_or(detail, "report", ""), json_true()))
+        buf_fail(&m->states, X4_ENOMEM);
+}
+
 static bool was_sent_over(const json_t *recipient, const char *connector)
 {
     return x4_json_text_is(recipient, "outcome", "sent") &&
@@ -413,7 +421,9 @@ void tracked_message_find_overdue(struct tracked_message *m, const struct conf_o
 void tracked_message_add(struct tracked_message *m, const struct store_track *t)
 {
     const struct meaning *meaning = meaning_of(t->action);
-    const bool needs_detail = meaning || track_is_arrival(t) || is_report_made(t);
+    const bool names_own_report = slice_eq(t->action, SLICE_LIT("report-generated"));
+    const bool needs_detail =
+        meaning || track_is_arrival(t) || is_report_made(t) || names_own_report;
     json_t *detail = needs_detail ? x4_json_parse(t->detail) : NULL;
 
     if (track_is_arrival(t))
@@ -426,6 +436,8 @@ void tracked_message_add(struct tracked_message *m, const struct store_track *t)
         add_outcome(m, meaning, t, detail);
     else if (is_report_made(t))
         add_report_made(m, t, detail);
+    else if (names_own_report)
+        add_own_report(m, detail);
     json_decref(detail);
 }
 
@@ -446,6 +458,7 @@ void tracked_message_end(struct tracked_message *m)
     json_decref(m->json);
     json_decref(m->by_address);
     json_decref(m->reports);
+    json_decref(m->own_reports);
     buf_free(&m->states);
     *m = (struct tracked_message){.json = NULL};
 }

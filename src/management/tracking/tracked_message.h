@@ -18,8 +18,9 @@ struct tracked_message {
     /* Maps each address to its index. A message may have 32767 recipients, which are too many to
      * search one by one. */
     json_t *by_address;
-    struct buf states; /* a struct recipient_state for each recipient */
-    json_t *reports;   /* the details of the reported results, which are weighed together */
+    struct buf states;   /* a struct recipient_state for each recipient */
+    json_t *reports;     /* the details of the reported results, which are weighed together */
+    json_t *own_reports; /* The keys are the identifiers of the reports that this MTA has made. */
     bool was_submitted_here;
     int64_t last_position; /* of the recipients whose records have no numbers */
     /* The following members are set by tracked_message_find_overdue(). */

@@ -3,10 +3,13 @@
 
 Users are written as user@place. London is linked with Paris by 1984 P1, and with Rome by 1988 P1."""
 import pytest
+from harness import apdu
 from harness.mta import wait_for
 from harness.site import Place, site
+from harness.tester import ipm
 
 LOOP_DETECTED = 201
+UNKNOWN_ADDRESS = 1, 0  # the reason and diagnostic codes
 
 
 class Sites:
@@ -72,6 +75,25 @@ def test_mail_that_comes_back_is_delivered_once(world, sender, to, deputies, lis
     assert sites.delivered() == expected
     assert 'delivered' in report.lower() and 'not delivered' not in report.lower()
     assert not [event for mta in sites.mtas.values() for event in mta.events(LOOP_DETECTED)]
+
+
+def test_tracking_does_not_attribute_our_own_report_to_another_mta(office):
+    """The partner's alias rewrites the recipient without a trace, and sends the message back."""
+    mta, ann, alias = office.start().mta, office.user('ann'), office.peer.place.user('orders')
+
+    def blames_partner(mts_id):
+        wait_for(lambda: mta.tracked('--filter', f'id:"{mts_id}" outcome:bounced'), 'the bounce')
+        return 'Another MTA reported' in mta.run('--brief', 'track', mts_id)[1]
+
+    returned = mta.send(ann, [alias])
+    wait_for(office.peer.take, 'the transfer')
+    local_id = returned.rstrip(']').split(';')[-1]
+    office.peer.transfer(apdu.message(ann, [office.user('nobody')], local_id, ipm(), report=True))
+    assert not blames_partner(returned)
+
+    bounced = mta.send(ann, [alias])
+    office.peer.report(*wait_for(office.peer.take, 'the transfer'), UNKNOWN_ADDRESS)
+    assert blames_partner(bounced)
 
 
 RING = {'bob@paris': 'bob@london', 'bob@london': 'bob@paris'}
