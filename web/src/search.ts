@@ -9,6 +9,8 @@ export interface Results {
   items: unknown[];
   /** The time back to which the records have been searched. */
   'reached-ms'?: number;
+  /** Why the filter may have matched nothing. <Loaded> displays them. */
+  hints?: string[];
 }
 
 export interface Search<T> extends Resource<T> {

@@ -22,13 +22,26 @@ json_t *merge_first(json_t *answers, const json_t *request)
     return json_incref(json_object_iter_value(json_object_iter(answers)));
 }
 
+/* The answer may be a page of the queue, a dry run, or the result of a command. */
+static bool has_found_items(const json_t *answer)
+{
+    return x4_json_int(answer, "total") || x4_json_int(answer, "matched") ||
+           x4_json_int(answer, "done") || x4_json_int(answer, "refused") ||
+           json_object_size(json_object_get(answer, "skipped"));
+}
+
 json_t *merge_sums(json_t *answers, const json_t *request)
 {
     json_t *sum = json_object();
+    bool has_found = false;
 
     (void)request;
-    JSON_FOR_MEMBER(node, answer, answers)
+    JSON_FOR_MEMBER(node, answer, answers) {
         control_add_figures(sum, answer);
+        has_found |= has_found_items(answer);
+    }
+    if (has_found) /* Any hints are from a node that has found nothing. */
+        json_object_del(sum, "hints");
     return sum;
 }
 

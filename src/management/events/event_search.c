@@ -6,6 +6,7 @@
  * names. */
 #include "base/error.h"
 #include "base/json.h"
+#include "base/scan.h"
 #include "management/common/handlers.h"
 #include "management/events/event_row.h"
 #include "management/search/clues.h"
@@ -217,6 +218,8 @@ static bool lacks_clues(struct search *s, struct slice json, size_t field,
         return !clues_may_be_in(clues_of_text(s, term), json);
     if (field == TO &&
         (slice_find(json, SLICE_LIT("\"mailbox\"")) || slice_find(json, SLICE_LIT("\"list\""))))
+        return false;
+    if (scan_has_any(json, "@")) /* An Internet address is mapped before it is tested. */
         return false;
     return !clues_may_be_in(clues_of_address(s, term), json);
 }

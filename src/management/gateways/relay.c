@@ -13,6 +13,7 @@
 #include "base/words.h"
 #include "management/common/handlers.h"
 #include "management/events/acknowledge.h"
+#include "management/search/hints.h"
 #include "management/search/search.h"
 
 enum {
@@ -283,6 +284,25 @@ static bool has_ignored_filter(const struct waiter *w, const json_t *body)
            !x4_json_flag(body, "filtered");
 }
 
+/* Adds hints to an empty page of the journal or of the cases, as other searches do. */
+static void explain_if_empty(struct waiter *w, json_t *body)
+{
+    const bool is_of_cases = x4_json_text_is(w->request, "what", "cases");
+    const struct filter_source source = {
+        x4_json_text(json_object_get(w->request, "params"), "filter"),
+        is_of_cases ? case_fields : journal_fields, mta_wall(control_mta(w->task.c))};
+    struct hint_subject subject = {.now_ms = source.now_ms};
+    struct filter_error unused;
+
+    if (!is_of_cases && !x4_json_text_is(w->request, "what", "journal"))
+        return;
+    if (json_array_size(json_object_get(body, "items")) > 0 ||
+        filter_parse(&source, &w->task.arena, &subject.filter, &unused) != X4_OK)
+        return;
+    filter_period(subject.filter, &subject.since_ms, &subject.until_ms);
+    json_object_set_new(body, "hints", search_hints(&subject));
+}
+
 static void pass_answer(struct waiter *w, const json_t *answer)
 {
     static const int errors[] = {X4_EINVAL, X4_ENOTFOUND, X4_ESTATE, X4_EDENIED};
@@ -296,6 +316,7 @@ static void pass_answer(struct waiter *w, const json_t *answer)
                     "filter: the gateway %s cannot filter cases; upgrade and restart it",
                     conf_dn_leaf(w->dn));
     } else if (json_is_object(body)) {
+        explain_if_empty(w, body);
         log_done(w, body);
         log_reading(w, body);
         log_reading(w, json_object_get(body, "message"));

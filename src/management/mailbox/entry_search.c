@@ -22,7 +22,7 @@ enum { HEAD_OCTETS = 8192 };
 
 /* The fields from KIND on need the object to be loaded. */
 enum { READ, SINCE, UNTIL, KIND, PRIORITY, SIZE, OUTCOME, FROM, ID, SUBJECT, MESSAGE_ID };
-static const struct filter_field fields[] = {
+const struct filter_field entry_fields[] = {
     [READ] = {"read", FILTER_WORD, "yes|no", "whether the entry is marked as read"},
     [SINCE] = {"since", FILTER_SINCE, NULL, "delivered at or after this time"},
     [UNTIL] = {"until", FILTER_UNTIL, NULL, "delivered before this time"},
@@ -102,7 +102,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
                search_text_matches(term, x4_json_text(summary, "subject-mts-id"));
     case SUBJECT: return heading_subject_matches(term, &row->heading);
     case MESSAGE_ID: return heading_id_matches(s, term, &row->heading);
-    default: return search_text_matches(term, x4_json_text(summary, fields[field].name));
+    default: return search_text_matches(term, x4_json_text(summary, entry_fields[field].name));
     }
 }
 
@@ -235,7 +235,7 @@ static const struct search_pass *go_on_to_count(struct search *s)
 static struct entries *begin(struct control *c, const char *dn, const char *filter,
                              struct admin_reply *reply)
 {
-    static const struct search_source source = {sizeof(struct entries), fields};
+    static const struct search_source source = {sizeof(struct entries), entry_fields};
     static const struct search_pass listing = {scan, search_load_stored, test, show,
                                                .next = go_on_to_count};
     struct entries *e = search_new(c, &source, filter, reply);
@@ -325,7 +325,7 @@ void control_mailbox_mbox(void *ctx, const struct admin_query *query, struct adm
     control_export_entries(ctx, query->object->dn, admin_query_text(query, "filter"), reply);
 }
 
-SEARCH_FIELDS_HANDLER(control_entry_fields, fields)
+SEARCH_FIELDS_HANDLER(control_entry_fields, entry_fields)
 
 /* ---- new entries, for applications ----------------------------------------------------------- */
 

@@ -8,7 +8,11 @@
  * deleted. Read mailbox_entry.c first. */
 #pragma once
 
+#include "filter/filter.h"
 #include "management/common/common.h"
+
+/* The fields by which the entries of a mailbox are searched. */
+extern const struct filter_field entry_fields[];
 
 /* Returns the DN in the request path. If it is not a mailbox, sends an error reply and returns
  * NULL. */

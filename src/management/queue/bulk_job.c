@@ -12,6 +12,7 @@
 #include "base/compare.h"
 #include "base/error.h"
 #include "management/common/context.h"
+#include "management/queue/item_addresses.h"
 #include "management/queue/item_search.h"
 #include "mta/core/node.h"
 #include "mta/spool/row_fetch.h"
@@ -72,6 +73,7 @@ static void clear(void *ctx)
 
     buf_free(&job->items);
     json_decref(job->request);
+    json_decref(job->hints);
 }
 
 /* A callback of the store may keep the job's memory alive until after the MTA has gone. So
@@ -110,6 +112,43 @@ static void select_item(void *ctx, const struct mta_item *item)
         job->oldest_ms = item->arrival_ms;
 }
 
+static void become_selected(struct job *job)
+{
+    enter(job, JOB_SELECTED);
+    if (job->selected)
+        job->selected(job);
+    else
+        job_run(job);
+}
+
+static void addresses_counted(void *ctx, int error)
+{
+    struct job *job = ctx;
+
+    job->addresses = (const struct queue_addresses *)job->search;
+    job->search = NULL;
+    if (error) {
+        control_reply_read_error(job->task.reply, error);
+        job_drop(job);
+        return;
+    }
+    become_selected(job);
+    job->addresses = NULL;
+}
+
+static void count_addresses(struct job *job)
+{
+    struct queue_addresses *addresses =
+        queue_addresses_new(job->task.c, job->items.p, job->count, sizeof(struct job_item));
+
+    if (!addresses) {
+        abandon(job, X4_ENOMEM, "out of memory");
+        return;
+    }
+    job->search = &addresses->search;
+    search_run(job->search, addresses_counted, job);
+}
+
 static void end_selection(struct job *job)
 {
     if (job->items.error) {
@@ -119,11 +158,10 @@ static void end_selection(struct job *job)
     /* Items are treated by id, so that what is released or rerouted keeps its order. */
     if (job->count)
         qsort(job->items.p, job->count, sizeof(struct job_item), compare_int64);
-    enter(job, JOB_SELECTED);
-    if (job->selected)
-        job->selected(job);
+    if (job->is_dry_run)
+        count_addresses(job);
     else
-        job_run(job);
+        become_selected(job);
 }
 
 static void search_ended(void *ctx, int error)
@@ -132,6 +170,8 @@ static void search_ended(void *ctx, int error)
 
     if (job->command.filter.value[QUEUE_BY_FILTER])
         job->filter = arena_str(&job->task.arena, slice_str(search_redacted_filter(job->search)));
+    if (job->count == 0 && json_object_size(job->skipped) == 0)
+        job->hints = search_explain(job->search);
     job->search = NULL;
     if (!error) {
         end_selection(job);
@@ -336,8 +376,9 @@ static void end_pass(struct job *job)
     enter(job, next[job->state]);
     if (!job->task.reply)
         return;
-    admin_reply_json(job->task.reply, json_pack("{s:I, s:I}", "done", (json_int_t)job->done,
-                                                "refused", (json_int_t)job->failed));
+    admin_reply_json(job->task.reply,
+                     json_pack("{s:I, s:I, s:O*}", "done", (json_int_t)job->done, "refused",
+                               (json_int_t)job->failed, "hints", job->hints));
     job_drop(job);
 }
 

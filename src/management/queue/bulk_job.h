@@ -30,10 +30,13 @@ struct job {
     char user[CONTROL_TEXT];
     int64_t delay_ms, due_ms; /* duration and end of the hold that precedes the command */
 
+    bool is_dry_run; /* The addresses of the selected items are counted too. */
+    /* For a dry run, while selected() runs. */
+    const struct queue_addresses *addresses;
     /* Called to answer the request once the items have been selected. If NULL, the job runs
      * immediately and replies when it has finished. */
     void (*selected)(struct job *job);
-    struct search *search; /* set while items are being selected by a filter */
+    struct search *search; /* set while items are being selected by a filter, or being read */
     const char *filter;    /* the filter text for the event log; may be NULL */
     struct buf items;      /* array of struct job_item */
     size_t count;
@@ -41,6 +44,7 @@ struct job {
     /* {reason: count} of items skipped during selection, and of items rejected during the run */
     json_t *skipped, *refused;
     int64_t oldest_ms;
+    json_t *hints; /* why the filter may have matched nothing, or NULL */
 
     size_t at, done, failed;
     struct mta_request *portion; /* pending fetch of the next batch of items */

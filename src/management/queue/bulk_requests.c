@@ -9,6 +9,7 @@
 #include "base/words.h"
 #include "management/common/handlers.h"
 #include "management/queue/bulk_job.h"
+#include "management/queue/item_addresses.h"
 #include "management/queue/queue.h"
 
 enum { ACCEPTED = 202, IDS_MAX = 10000, DELAY_MAX_S = 3600, COMMENT_MAX = 1000, CODES_MAX = 128 };
@@ -27,14 +28,23 @@ static json_t *job_json(const struct job *job)
                      is_part ? json_object_get(job->request, "count") : NULL);
 }
 
+/* "approximate" is omitted rather than false, so that it is true in the merged answer of a cluster
+ * if any node has set it. */
 static void answer_preview(struct job *job)
 {
+    const struct queue_addresses *a = job->addresses;
+    const bool is_approximate = a->senders.has_evicted || a->recipients.has_evicted;
+    json_t *by =
+        json_pack("{s:O, s:O, s:O, s:O}", "connector", job->by_connector, "priority",
+                  job->by_priority, "sender", a->senders.counts, "recipient", a->recipients.counts);
+
     admin_reply_json(job->task.reply,
-                     json_pack("{s:o, s:I, s:O, s:{s:O, s:O}, s:o?}", "selection",
+                     json_pack("{s:o, s:I, s:O, s:o, s:I, s:o*, s:o?, s:O*}", "selection",
                                control_id(job->id), "matched", (json_int_t)job->count, "skipped",
-                               job->skipped, "by", "connector", job->by_connector, "priority",
-                               job->by_priority, "oldest-ms",
-                               job->count ? json_integer(job->oldest_ms) : NULL));
+                               job->skipped, "by", by, "examined", (json_int_t)a->examined,
+                               "approximate", is_approximate ? json_true() : NULL, "oldest-ms",
+                               job->count ? json_integer(job->oldest_ms) : NULL, "hints",
+                               job->hints));
     job->task.reply = NULL;
 }
 
@@ -198,6 +208,7 @@ void control_orders(void *ctx, const struct admin_query *query, struct admin_rep
         if (query->id)
             make_part_of(job, query->id);
         adopt(job, &w, query->body);
+        job->is_dry_run = dry_run;
         job->selected = dry_run ? answer_preview : answer_and_run;
         job_select(job, w.ids);
     }

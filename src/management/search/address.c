@@ -15,6 +15,7 @@
 #include "conf/directory/index/typed_address.h"
 #include "conf/directory/search.h"
 #include "management/search/clues.h"
+#include "management/search/internet.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
 #include "oraddr/readable.h"
@@ -488,7 +489,8 @@ static const struct filter_term *unaccented_term(struct search *s, const struct 
     return plain;
 }
 
-bool search_address_matches(struct search *s, const struct filter_term *term, const char *address)
+static bool fits_with_any_accents(struct search *s, const struct filter_term *term,
+                                  const char *address)
 {
     const struct filter_term *plain;
 
@@ -496,6 +498,16 @@ bool search_address_matches(struct search *s, const struct filter_term *term, co
         return true;
     plain = term->values ? unaccented_term(s, term) : NULL;
     return plain && plain->values && term_fits(s, plain, s->unaccented_addresses, address);
+}
+
+bool search_address_matches(struct search *s, const struct filter_term *term, const char *address)
+{
+    const char *mapped;
+
+    if (fits_with_any_accents(s, term, address))
+        return true;
+    mapped = search_mapped_address(s, slice_str(address));
+    return mapped && fits_with_any_accents(s, term, mapped);
 }
 
 /* ---- clues ----------------------------------------------------------------------------------- */

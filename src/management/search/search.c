@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "conf/directory/search.h"
 #include "management/common/printing.h"
+#include "management/search/hints.h"
 #include "mta/spool/damage.h"
 #include "store/shared.h"
 
@@ -362,12 +363,20 @@ static bool follow_portion(struct search *s)
 
 /* ---- with an answer -------------------------------------------------------------------------- */
 
+json_t *search_explain(const struct search *s)
+{
+    return search_hints(
+        &(struct hint_subject){s->filter, s->directory, s->now_ms, s->since_ms, s->until_ms});
+}
+
 static void print_end(struct search *s, struct buf *out)
 {
     json_t *rest = s->rest ? s->rest(s) : NULL;
 
     if (s->reached_ms && !json_is_null(json_object_get(rest, "next")))
         json_object_set_new(rest, "reached-ms", json_integer(s->reached_ms));
+    if (rest && !s->task.any)
+        json_object_set_new(rest, "hints", search_explain(s));
     if (s->rest)
         control_print_rest(rest, out);
     else
@@ -431,6 +440,7 @@ static void clear(void *ctx)
     buf_free(&s->progress->damage);
     buf_free(&s->text);
     arena_free(&s->batch);
+    arena_free(&s->mapping);
 }
 
 void *search_new(struct control *c, const struct search_source *source, const char *filter,
@@ -452,6 +462,7 @@ void *search_new(struct control *c, const struct search_source *source, const ch
     s->work_limit =
         store_is_shared(control_store(c)) ? WORK_MOST_WITH_A_DATABASE : SEARCH_BATCH_WORK;
     arena_init(&s->batch, CONTROL_ARENA);
+    arena_init(&s->mapping, CONTROL_ARENA);
     buf_init(&s->text, CONTROL_ARENA);
     buf_init(&s->progress->damage, CONTROL_ARENA);
     if (search_read_filter(s, filter, reply))

@@ -96,14 +96,15 @@ struct search {
     struct store *reader; /* the store handle; valid while rows are being loaded */
     bool (*offer_stored)(struct search *s, void *row, const struct store_row *stored);
 
-    int64_t next;       /* after a pass, the cursor for the next page, or 0 if there is none */
-    int64_t reached_ms; /* time of the last row; set by a scan() that goes back in time */
-    bool scan_has_more; /* set by a scan() that returns early although rows remain */
-    size_t work;        /* work units used in the current batch */
-    size_t work_limit;  /* work limit at which a running load() stops */
-    int error;          /* the first error, which ends the search */
-    struct arena batch; /* memory for the scanned rows; reset before each scan */
-    struct buf text;    /* response text produced by the current batch */
+    int64_t next;         /* after a pass, the cursor for the next page, or 0 if there is none */
+    int64_t reached_ms;   /* time of the last row; set by a scan() that goes back in time */
+    bool scan_has_more;   /* set by a scan() that returns early although rows remain */
+    size_t work;          /* work units used in the current batch */
+    size_t work_limit;    /* work limit at which a running load() stops */
+    int error;            /* the first error, which ends the search */
+    struct arena batch;   /* memory for the scanned rows; reset before each scan */
+    struct buf text;      /* response text produced by the current batch */
+    struct arena mapping; /* for search_mapped_address() */
 
     /* Parsed forms of the filter's values, created on first use. */
     struct address_pattern *addresses[FILTER_VALUES_MAX];
@@ -132,6 +133,9 @@ void search_answer(struct search *s);
 /* Runs a search without sending a response, then calls ended() and frees the search. task_free()
  * cancels the search, after which clear() is the only callback that runs on the event loop. */
 void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx);
+/* Returns the hints for a search that has found nothing (hints.h), or NULL. search_answer() adds
+ * them to each empty page. */
+json_t *search_explain(const struct search *s);
 /* Returns the filter in a form that is safe to log. The values of content terms are removed,
  * because users without access to contents can read the event log. */
 const char *search_redacted_filter(struct search *s);
@@ -207,7 +211,8 @@ bool search_name_matches(const struct filter_term *term, struct slice name);
 
 /* Like filter_text(), for an O/R address in text form, which may be NULL. The term may be a
  * substring of either text form, some attributes in any order, a person's name, an Internet address
- * or a mailbox name. */
+ * or a mailbox name. If the address is an Internet address, its mapped form is also tested
+ * (internet.h). */
 bool search_address_matches(struct search *s, const struct filter_term *term, const char *address);
 /* Inserts semicolons between attributes typed as "S=Smith, G=Ann" or "G=Ann S=Smith", so that the
  * address parser accepts them. Text that already has semicolons or slashes is unchanged. Returns a

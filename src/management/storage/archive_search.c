@@ -11,6 +11,7 @@
 #include "management/object/object.h"
 #include "management/search/heading.h"
 #include "management/storage/name_history.h"
+#include "management/storage/storage.h"
 #include "mta/retain/archive.h"
 #include "mta/retain/stored_mail.h"
 #include "ua/envelope_json.h"
@@ -36,7 +37,7 @@ enum {
     FROM,
     TO
 };
-static const struct filter_field fields[] = {
+const struct filter_field archive_fields[] = {
     [SINCE] = {"since", FILTER_SINCE, NULL, "sent or received at or after this time"},
     [UNTIL] = {"until", FILTER_UNTIL, NULL, "sent or received before this time"},
     [DIRECTION] = {"direction", FILTER_WORD, "sent|received",
@@ -249,7 +250,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     if (field >= KIND && !row->stored)
         return search_undecided(s);
     if (row->has_no_envelope ? field >= KIND
-                             : fields[field].reach == FILTER_CONTENTS && a->mail.damaged)
+                             : archive_fields[field].reach == FILTER_CONTENTS && a->mail.damaged)
         return !term->negated; /* A damaged entry may be the one that is sought. */
     switch (field) {
     case SINCE:
@@ -264,7 +265,9 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case MESSAGE_ID: return heading_id_matches(s, term, &a->heading);
     case FROM: return search_address_matches(s, term, x4_json_text(row->json, "originator"));
     case TO: return test_recipients(s, row, term);
-    default: return search_text_matches(term, x4_json_text(label_of(s, row), fields[field].name));
+    default:
+        return search_text_matches(term,
+                                   x4_json_text(label_of(s, row), archive_fields[field].name));
     }
 }
 
@@ -527,7 +530,7 @@ static void clear(struct search *s)
 static struct search *begin(struct control *ctx, const struct search_pass *pass,
                             const struct admin_query *query, struct admin_reply *reply)
 {
-    static const struct search_source source = {sizeof(struct archive), fields, clear};
+    static const struct search_source source = {sizeof(struct archive), archive_fields, clear};
     struct archive *a = search_new(ctx, &source, admin_query_text(query, "filter"), reply);
     struct search *s = (struct search *)a;
 
@@ -564,4 +567,4 @@ void control_archive_mbox(void *ctx, const struct admin_query *query, struct adm
         export_search(s, "the archive");
 }
 
-SEARCH_FIELDS_HANDLER(control_archive_fields, fields)
+SEARCH_FIELDS_HANDLER(control_archive_fields, archive_fields)

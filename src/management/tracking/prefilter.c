@@ -5,8 +5,11 @@
 
 #include "api/spec/rights.h"
 #include "management/search/clues.h"
+#include "management/search/internet.h"
 #include "management/tracking/fields.h"
 #include "mta/retain/track.h"
+
+#define ORIGINATOR_LABEL "\"originator\":\""
 
 /* Returns clues that are the actions which can lead to the term's outcomes. */
 static struct clue *clues_of_outcome(struct tracking_search *t, const struct filter_term *term)
@@ -77,6 +80,45 @@ static bool may_be_in_any_record(const struct tracking_search *t, struct clue *c
         return true;
     return may_be_in_arrival(t, clues, arrival->record.detail) ||
            clues_may_be_in(clues, arrival->others);
+}
+
+/* The clues of an address are words of its O/R form, which the record of a refusal does not have.
+ * The label precedes the record's only originator or recipient. */
+static bool may_be_in_refusal(struct search *s, struct clue *clues,
+                              const struct store_track *record, const char *label)
+{
+    const uint8_t *found;
+    struct slice rest, address;
+
+    if (!slice_eq(record->action, SLICE_LIT("refused")))
+        return false;
+    found = slice_find(record->detail, slice_str(label));
+    if (!found)
+        return false;
+    rest = slice_from(record->detail, (size_t)(found - record->detail.p) + strlen(label));
+    address = slice_take_until(&rest, '"');
+    if (slice_find(address, SLICE_LIT("\\"))) /* Only the JSON parser can read it. */
+        return true;
+    address = slice_str(search_mapped_address(s, address));
+    return address.len > 0 && clues_may_be_in(clues, address);
+}
+
+static bool may_have_originator(struct tracking_search *t, const struct filter_term *term,
+                                const struct store_arrival *arrival)
+{
+    struct clue *clues = clues_of_address(&t->search, term);
+
+    return may_be_in_arrival(t, clues, arrival->record.detail) ||
+           may_be_in_refusal(&t->search, clues, &arrival->record, ORIGINATOR_LABEL);
+}
+
+static bool may_have_recipient(struct tracking_search *t, const struct filter_term *term,
+                               const struct store_arrival *arrival)
+{
+    struct clue *clues = clues_of_address(&t->search, term);
+
+    return may_be_in_any_record(t, clues, arrival) ||
+           may_be_in_refusal(&t->search, clues, &arrival->record, "\"recipients\":[\"");
 }
 
 static bool was_relayed_or_delivered(struct slice quoted_address, struct slice records)
@@ -170,7 +212,9 @@ static bool may_have_bare_word(struct tracking_search *t, const struct filter_te
 {
     if (filter_text(term, arrival->record.mts_id))
         return true;
-    if (may_be_in_any_record(t, clues_of_address(&t->search, term), arrival))
+    if (may_have_recipient(t, term, arrival) ||
+        may_be_in_refusal(&t->search, clues_of_address(&t->search, term), &arrival->record,
+                          ORIGINATOR_LABEL))
         return true;
     return t->search.sees_contents && may_be_in_heading(t, term, &arrival->record);
 }
@@ -199,8 +243,8 @@ static bool may_match(struct tracking_search *t, const struct filter_term *term,
     case CONTENT_ID:
     case ATS:
     case FILED: return may_be_in_arrival(t, clues_of_text(s, term), arrival->record.detail);
-    case FROM: return may_be_in_arrival(t, clues_of_address(s, term), arrival->record.detail);
-    case TO: return may_be_in_any_record(t, clues_of_address(s, term), arrival);
+    case FROM: return may_have_originator(t, term, arrival);
+    case TO: return may_have_recipient(t, term, arrival);
     case CONNECTOR: return may_be_in_any_record(t, clues_of_text(s, term), arrival);
     case OUTCOME: return may_have_outcome(t, term, arrival);
     case SUBJECT: return may_have_subject(s, term, &arrival->record);

@@ -6,7 +6,7 @@
 #include "cli/output/answer.h"
 #include "oraddr/readable.h"
 #include "os/terminal/terminal.h"
-#include "prog/x400ctl/request/request.h"
+#include "prog/x400ctl/request/paging.h"
 
 #include <stdlib.h>
 
@@ -150,6 +150,7 @@ int main(int argc, char **argv)
     status = resolve_address_options(&ctl);
     if (status == EXIT_DONE)
         status = ctl.args.command->run(&ctl);
+    show_hints(&ctl);
     arena_free(&ctl.names);
     json_decref(ctl.kept);
     api_connection_free(&ctl.connection);

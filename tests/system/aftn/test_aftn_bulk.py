@@ -25,6 +25,12 @@ def test_a_station_gets_the_last_hour_again(circuit):
     status, screen = at_terminal(x.mta, *command)
     assert status == 1 and 'Resend 2 messages to BAAAFTAA?' in screen and '2 GG to the AFTN' in screen
     assert '1 skipped: a copy' in screen and '1 skipped: a service message' in screen
+    assert '2 to BAAAFTAA' in screen and '1 to BAAAFTAB' in screen and '2 from ' in screen
+    assert 'Warning' not in screen
+    [warning] = x.mta.ctl('aftn', 'again', '--filter', 'to:BAAAFTA', '--dry-run')['affected']['warnings']
+    assert sorted(choice['term'] for choice in warning['choices']) == ['to="BAAAFTAA"', 'to="BAAAFTAB"']
+    for search in ('find', 'to:BAAAFTAA OR to:BAAAFTAB'), ('cases', '--filter', 'zebra OR ann'):
+        assert 'Hint: OR is not an operator' in x.mta.run('aftn', *search)[2]
     for options in [], ['--force']:
         run = x.mta.ctl(*command, *options)['run']
         assert x.centre.take(2) == [outward('ONE'), outward('TWO')]

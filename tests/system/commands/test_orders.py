@@ -91,7 +91,9 @@ def test_an_order_touches_what_was_shown_and_runs_once(scene):
     scene.fill(20, 'eva')
     scene.fill(5)
     preview = scene.api.post(ORDERS, {'action': 'return', 'filter': 'to:eva'}, dry_run=1)
-    assert preview['by'] == {'connector': {scene.here.connector(scene.paris): 20}, 'priority': {'normal': 20}}
+    assert preview['by'] == {'connector': {scene.here.connector(scene.paris): 20}, 'priority': {'normal': 20},
+                             'sender': {scene.source.user('load'): 20},
+                             'recipient': {scene.paris.user('eva'): 20}}
     scene.fill(3, 'eva')
     order = {'action': 'return', 'selection': preview['selection'], 'count': 20, 'comment': 'Eva has left'}
     assert scene.api.ask('POST', ORDERS, {**order, 'count': 2}).status == 409

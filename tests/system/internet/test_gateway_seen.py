@@ -4,6 +4,7 @@ has said. What takes a wait, such as finding a dead gateway, is in tests/gateway
 import contextlib
 import http.server
 import json
+import re
 import shlex
 import socket
 import socketserver
@@ -76,6 +77,36 @@ def test_refused_mail_is_found_in_tracking_and_events(x):
     assert shown.startswith('The gateway Internet is running') and '0 relayed, 3 rejected' in shown
     assert '<mallory@example.org> to' in shown
     assert len(x.api.get('/v1/events/search', filter='from:mallory to:nobody')['items']) == 1
+
+
+def map_domain(x):
+    mapping = {'domain': 'acme.example', 'or-prefix': f'{x.here.space}; O=Test'}
+    assert x.api.ask('PUT', f'/v1/objects{gateway_dn(x.here)}/cn=Mappings/cn=ours', mapping).status == 200
+
+
+def test_refused_mail_is_found_by_name_and_by_or_address(x):
+    map_domain(x)
+    x.mta.ctl('add', 'mailbox', 'Sales Desk', f'addresses={x.here.user("orders")}')
+    x.gateway.stop()
+    events = [refusal('mallory@example.org', recipient='orders@acme.example'),
+              refusal('orders@acme.example', recipient='nobody@acme.example')]
+    assert x.api.ask('POST', '/v1/observations', observations(x, 1, events)).status == 200
+    sent, received = (row['mts-id'] for row in found(x, 'outcome:refused', 2))
+    for who in 'Sales Desk', 'sales-desk', x.here.user('orders'), 'S=orders; O=Test':
+        assert [m['mts-id'] for m in x.mta.tracked('--to', who)] == [received], who
+        assert [m['mts-id'] for m in x.mta.tracked('--from', who)] == [sent], who
+        assert len(tracked(x, f'"{who}"')) == 2
+        wait_for(lambda who=who: x.api.get('/v1/events/search', filter=f'to:"{who}"')['items'], 'the event')
+    assert not x.mta.tracked('--to', 'ann')
+
+
+def test_a_domain_wildcard_is_explained_with_a_term_that_finds_the_mail(x):
+    map_domain(x)
+    mts_id = x.mta.send(x.here.user('ann'), [x.here.user('ann')])
+    for domain in '*@acme.example', '@acme.example', 'acme.example':
+        status, _, hint = x.mta.run('track', '--from', domain)
+        assert status == 1
+        assert [m['mts-id'] for m in tracked(x, re.search('use (from:".*") instead', hint)[1])] == [mts_id]
 
 
 def test_a_suggested_command_has_a_strangers_address_as_one_word(x):

@@ -49,7 +49,9 @@ def test_entries_return_as_they_were(office, tmp_path):
     newer, terminal = snapshot(mta, 'ann'), office.p7('ann')
     assert len(terminal.numbers()) == 1
 
-    assert backup(mta, 'restore-mailbox', file, 'ann', '--dry-run') == '4 entries would be restored\n'
+    preview = backup(mta, 'restore-mailbox', file, 'ann', '--dry-run')
+    assert [line.strip() for line in preview.splitlines()] == [
+        '4 entries would be restored', '2 from bob', '1 from an MTA (reports)', '1 from tess']
     assert backup(mta, 'restore-mailbox', file, 'ann', '--filter', 'subject:invoice') == '1 entry restored\n'
     report = backup(mta, 'restore-mailbox', file, 'ann')
     assert '3 entries restored' in report and '1 skipped: still in the mailbox' in report

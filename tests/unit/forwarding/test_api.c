@@ -194,6 +194,38 @@ static void test_a_job_is_counted_as_a_whole(void **state)
     assert_number(get(0, "queue?state=ready"), "total", 7);
 }
 
+static void test_a_preview_counts_the_addresses_of_all_nodes(void **state)
+{
+    const json_t *preview;
+
+    (void)state;
+    fill();
+    preview = ask(0, ORDERS "?dry-run", "{'action':'hold','filter':''}", 200);
+    assert_number(preview, "examined", 9);
+    assert_number(json_object_get(json_object_get(preview, "by"), "sender"), ANN, 9);
+    preview = ask(0, ORDERS "?dry-run", "{'action':'hold','filter':'to:bob AND'}", 200);
+    assert_int_equal(json_array_size(json_object_get(preview, "hints")), 1);
+    /* The other nodes find nothing, but the cluster does. */
+    assert_null(json_object_get(get(0, "queue?filter=to:P1,a%7Cb"), "hints"));
+}
+
+/* A node of release 0.7.0 counts no addresses, so the client can tell how many are missing. */
+static void test_a_preview_is_merged_with_that_of_an_older_node(void **state)
+{
+    json_t *answers = json_pack("{s:{s:i, s:{s:{s:i}}}, s:{s:i, s:i, s:b, s:{s:{s:i}}}}", "old",
+                                "matched", 3, "by", "priority", "normal", 3, "new", "matched", 2,
+                                "examined", 2, "approximate", true, "by", "sender", ANN, 2);
+    json_t *preview = merge_previews(answers, NULL);
+
+    (void)state;
+    assert_number(preview, "matched", 5);
+    assert_number(preview, "examined", 2);
+    assert_true(x4_json_flag(preview, "approximate"));
+    assert_number(json_object_get(json_object_get(preview, "by"), "sender"), ANN, 2);
+    json_decref(preview);
+    json_decref(answers);
+}
+
 static void test_a_listing_is_whole_while_a_queue_moves(void **state)
 {
     int listing, order;
@@ -773,6 +805,8 @@ int main(void)
         CASE(test_a_short_page_of_one_node_hides_no_rows),
         CASE(test_orders_reach_the_home_through_any_node),
         CASE(test_a_job_is_counted_as_a_whole),
+        CASE(test_a_preview_counts_the_addresses_of_all_nodes),
+        CASE(test_a_preview_is_merged_with_that_of_an_older_node),
         CASE(test_a_listing_is_whole_while_a_queue_moves),
         CASE(test_a_dead_node_is_told_and_its_queue_stays_in_reach),
         CASE(test_items_that_cannot_be_read_are_not_left_out),

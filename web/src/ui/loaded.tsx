@@ -95,6 +95,25 @@ export function SearchProgress({ search }: { search: Search<unknown> }) {
   );
 }
 
+/** A list that was assembled from several pages may still have the hints of an empty one. */
+function hintsOf(data: unknown): string[] | undefined {
+  const results = data as Partial<Results> | null;
+  return results?.items?.length ? undefined : results?.hints;
+}
+
+export function Hints({ hints }: { hints?: string[] }) {
+  if (!hints?.length) return null;
+  return (
+    <Notice tone="warn">
+      {hints.map((hint) => (
+        <div key={hint} class="exact-term">
+          <Text>{hint}</Text>
+        </div>
+      ))}
+    </Notice>
+  );
+}
+
 /** Loading, errors and outages of a resource. A wrong filter is left to the FilterBox. */
 export function Loaded<T>(props: {
   resource: Search<T>;
@@ -110,6 +129,7 @@ export function Loaded<T>(props: {
         <ErrorNotice error={error} retry={final ? undefined : reload} />
       )}
       <SearchProgress search={props.resource} />
+      {shown && <Hints hints={hintsOf(data)} />}
       {shown && props.children(data)}
       {!shown && loading && <Skeleton />}
       {!shown && error?.outage && (

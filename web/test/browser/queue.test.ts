@@ -103,6 +103,24 @@ task(8, async (world) => {
   assert.deepEqual(await states(london), before);
 });
 
+test('a dialog shows whose mail it affects, and an empty list explains itself', async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.fill({ to: paris.user('Ann'), count: 5 });
+  await london.fill({ to: paris.user('Joanna'), count: 1 });
+  const otto = await world.signIn(admin, 'otto', '/queue?q=to:ann');
+  await otto.click('Select all 6');
+  await otto.click('Delete 6…');
+  await otto.sees('to:ann matches 2 different people');
+  await otto.sees('Ann: 5, Joanna: 1');
+  await otto.check('queue-affected');
+  const exact = await otto.page.locator('.exact-term code').first().innerText();
+  assert.equal(await total(london, encodeURIComponent(exact)), 5);
+  for (const list of ['/queue', '/track', '/events', '/people']) {
+    await otto.open(`${list}?q=${encodeURIComponent('zebra AND ann')}`);
+    await otto.sees('AND is not an operator');
+  }
+});
+
 task(9, async (world) => {
   const { london, paris, admin } = await world.pair(STILL);
   await london.fill({ to: paris.user('Oldest'), count: 1, priority: 'non-urgent' });

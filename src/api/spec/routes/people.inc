@@ -25,6 +25,8 @@ CALL(POST, "/v1/people/erase", EVERYTHING, JSON, JSON, erase, HERE(STORE),
                                     "revision", 1,
              INT32_MAX},
             DRY_RUN))
+CALL(POST, "/v1/affected", OPERATE, JSON, JSON, affected, HERE(STORE),
+     "Describe whose mail a bulk action affects, given the addresses of its selection")
 CALL(GET, "/v1/users", VIEW, NONE, JSON, users, AT(AVAILABLE_NODES, lists, ALWAYS),
      "List the user agents that are connected over P3 or P7",
      PARAMS({"mailbox", "string", "only user agents of the mailbox with this DN"}))

@@ -54,6 +54,12 @@ declare namespace Api {
     meant: string | null;
   }
 
+  /**
+   * Sentences that explain terms of the filter that may have been misunderstood. Only an empty page
+   * has them. Show them if the whole search finds nothing.
+   */
+  type Hints = string[];
+
   interface FilterField {
     name: string;
     type: 'text' | 'word' | 'number' | 'size' | 'duration' | 'since' | 'until';

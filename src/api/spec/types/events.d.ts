@@ -256,12 +256,18 @@ declare namespace Api {
     'GET /v1/track': {
       answer:
         | TrackRecord[]
-        | { messages: TrackedMessage[]; next: Integer | null; 'reached-ms'?: Instant };
+        | {
+            messages: TrackedMessage[];
+            next: Integer | null;
+            'reached-ms'?: Instant;
+            hints?: Hints;
+          };
     };
     'GET /v1/track/search': {
       answer: {
         items: TrackedMessage[];
         'retention-days': Integer;
+        hints?: Hints;
         next: Integer | null;
         'reached-ms'?: Instant;
       };
@@ -269,12 +275,19 @@ declare namespace Api {
     'GET /v1/track/fields': { answer: FilterField[] };
     'GET /v1/events': { answer: LoggedEvent[] };
     'GET /v1/events/search': {
-      answer: { items: Event[]; newest: Integer; next: Integer | null; 'reached-ms'?: Instant };
+      answer: {
+        items: Event[];
+        newest: Integer;
+        next: Integer | null;
+        'reached-ms'?: Instant;
+        hints?: Hints;
+      };
     };
     /** A group may appear again on the next page. In that case, add up its counts. */
     'GET /v1/events/groups': {
       answer: {
         items: EventGroup[];
+        hints?: Hints;
         newest: Integer;
         next: Integer | null;
         'reached-ms'?: Instant;

@@ -172,6 +172,7 @@ declare namespace Api {
   }
 
   interface MailboxPage {
+    hints?: Hints;
     items: Mailbox[];
     /** The total number of items on all pages, if requested. */
     total?: Integer;
@@ -296,6 +297,7 @@ declare namespace Api {
   }
 
   interface ArchivePage {
+    hints?: Hints;
     items: ArchiveEntry[];
     /**
      * The cursor of the next page; null at the end. A page can be short or empty before the end.
@@ -308,6 +310,7 @@ declare namespace Api {
   }
 
   interface EntryPage {
+    hints?: Hints;
     items: EntrySummary[];
     /** The total number of items on all pages, if requested. */
     total?: Integer;

@@ -81,6 +81,7 @@ declare namespace Api {
   }
 
   interface PeoplePage {
+    hints?: Hints;
     items: Person[];
     next: string | null;
     /** The total number of items on all pages. */
@@ -147,7 +148,48 @@ declare namespace Api {
     stays: string[];
   }
 
+  /**
+   * The addresses of the items that a bulk action has selected, each with the number of its items.
+   * @example {"list": "queue", "filter": "from:ann", "from": {"/S=Ann/PRMD=ACME/ADMD= /C=GB/": 2}}
+   */
+  interface SelectedAddresses {
+    /** The list that the filter searches. journal and cases are those of an AFTN gateway. */
+    list: 'queue' | 'entries' | 'archive' | 'journal' | 'cases';
+    filter?: string;
+    /** The sender of reports is "". An address with the count 0 is used only for warnings. */
+    from?: Record<string, Integer>;
+    to?: Record<string, Integer>;
+    /** The DNs of mailboxes, for warnings about the field mailbox. */
+    mailbox?: Record<string, Integer>;
+    /** Some addresses were omitted, or their counts are too low. */
+    approximate?: boolean;
+    /** The number of selected items whose addresses are unknown. */
+    unexamined?: Integer;
+  }
+
+  interface AffectedParties {
+    commonest: { name: string; address: string; count: Integer }[];
+    /** The number of further addresses. */
+    others: Integer;
+  }
+
+  interface AmbiguousTerm {
+    text: string;
+    /** For some of the people, a filter term that matches only that person. */
+    choices: { name: string; term: string }[];
+  }
+
+  interface Affected {
+    from: AffectedParties;
+    to: AffectedParties;
+    /** One for each value in the filter that matches several people. */
+    warnings: AmbiguousTerm[];
+    /** Sentences that say what the counts omit. */
+    notes: string[];
+  }
+
   interface Routes {
+    'POST /v1/affected': { body: SelectedAddresses; answer: Affected };
     'POST /v1/people/erase': { body: { name: string }; answer: Erasure };
     'GET /v1/users': { answer: BoundUser[] };
     'POST /v1/people{dn}/password': {

@@ -280,7 +280,9 @@ declare namespace Api {
   interface Routes {
     'GET /v1/aftn/channels': { answer: Gateway[] };
     /** `filtered` confirms that the gateway has applied the filter. */
-    'GET /v1/aftn/cases': { answer: { items: AftnCase[]; next: Id | null; filtered?: boolean } };
+    'GET /v1/aftn/cases': {
+      answer: { items: AftnCase[]; hints?: Hints; next: Id | null; filtered?: boolean };
+    };
     'GET /v1/aftn/cases/fields': { answer: FilterField[] };
     'GET /v1/aftn/cases/{id}': { answer: AftnWholeCase };
     /**
@@ -288,7 +290,13 @@ declare namespace Api {
      * how far back the journal has been searched.
      */
     'GET /v1/aftn/journal': {
-      answer: { items: AftnEntry[]; next: Id | null; tracking?: string; 'reached-ms'?: Instant };
+      answer: {
+        items: AftnEntry[];
+        next: Id | null;
+        tracking?: string;
+        'reached-ms'?: Instant;
+        hints?: Hints;
+      };
     };
     'GET /v1/aftn/journal/fields': { answer: FilterField[] };
     'GET /v1/aftn/journal/{id}': { answer: AftnWholeEntry };

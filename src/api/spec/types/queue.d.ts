@@ -61,6 +61,7 @@ declare namespace Api {
   }
 
   interface QueuePage {
+    hints?: Hints;
     items: QueueItem[];
     total: Integer;
     /** The number of matching items in each state, regardless of the state parameter. */
@@ -108,8 +109,23 @@ declare namespace Api {
     matched: Integer;
     /** The number of skipped items, by reason. */
     skipped: Record<string, Integer>;
-    by: { connector: Record<string, Integer>; priority: Record<string, Integer> };
+    /**
+     * The number of selected items by connector, priority and O/R address. Each node lists up to
+     * 1000 of its commonest senders and recipients. The sender of a report is "". POST /v1/affected
+     * summarizes the addresses.
+     */
+    by: {
+      connector: Record<string, Integer>;
+      priority: Record<string, Integer>;
+      sender?: Record<string, Integer>;
+      recipient?: Record<string, Integer>;
+    };
+    /** The number of items whose addresses were counted. Nodes before 0.8.0 count none. */
+    examined?: Integer;
+    /** There were too many addresses, so some are omitted, and their counts may be too low. */
+    approximate?: true;
     'oldest-ms': Instant | null;
+    hints?: Hints;
   }
 
   interface Job {
@@ -136,6 +152,7 @@ declare namespace Api {
   }
 
   interface ItemsDone {
+    hints?: Hints;
     done: Integer;
     refused: Integer;
   }

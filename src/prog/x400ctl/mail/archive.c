@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commands that list, export, delete and prune the archive, in which the MTA keeps copies of
  * the messages of its mailboxes. */
+#include "base/json_time.h"
+#include "prog/x400ctl/request/affected.h"
 #include "prog/x400ctl/request/paging.h"
 
 #include "conf/directory/directory.h"
@@ -232,6 +234,8 @@ int cmd_archive_delete(struct ctl *ctl)
 
 /* ---- prune ----------------------------------------------------------------------------------- */
 
+enum { PRUNED_EXAMINED = 10000 };
+
 static int prune(struct ctl *ctl, int64_t before_ms, bool dry_run, long long *removed)
 {
     struct request r = request_begin(ctl, "POST", "/v1/archive/prune");
@@ -243,12 +247,36 @@ static int prune(struct ctl *ctl, int64_t before_ms, bool dry_run, long long *re
     return request_end(&r);
 }
 
+static int count_archived(struct ctl *ctl, json_t *entry, void *affected)
+{
+    (void)ctl;
+    affected_add_archived(affected, entry);
+    ((struct affected *)affected)->unexamined--;
+    return EXIT_DONE;
+}
+
+/* There may be millions of entries, so only the newest are examined. */
+static void show_pruned_mail(struct ctl *ctl, int64_t before_ms, long long count)
+{
+    const struct phrase filter =
+        phrase_of("until:%.19s.%03dZ", utc_text(before_ms).text, (int)(before_ms % SECOND_MS));
+    struct search search = {"/v1/archive", filter.text, .limit = PRUNED_EXAMINED};
+    struct affected affected = affected_begin(ctl, "archive");
+
+    affected.unexamined = count;
+    if (count > 0 && search_each(ctl, &search, count_archived, &affected) == EXIT_DONE)
+        affected_show(affected_describe(&affected));
+}
+
 static int confirm_pruning(struct ctl *ctl, int64_t before_ms)
 {
     long long count = 0;
     const int status = prune(ctl, before_ms, true, &count);
 
-    return status == EXIT_DONE ? confirm_deletion(&ctl->args, count, "the archive") : status;
+    if (status != EXIT_DONE)
+        return status;
+    show_pruned_mail(ctl, before_ms, count);
+    return confirm_deletion(&ctl->args, count, "the archive");
 }
 
 int cmd_archive_prune(struct ctl *ctl)
@@ -274,5 +302,7 @@ int cmd_archive_prune(struct ctl *ctl)
     else if (status == EXIT_DONE)
         printf("%lld %s %s\n", removed, removed == 1 ? "entry" : "entries",
                dry_run ? "would be removed" : "removed");
+    if (status == EXIT_DONE && dry_run && !ctl->json)
+        show_pruned_mail(ctl, before_ms, removed);
     return status;
 }

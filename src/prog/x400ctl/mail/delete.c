@@ -89,6 +89,7 @@ static void select_in(struct bulk *b, const char *dn, const char *place)
         json_t *item = bulk_add(b, x4_json_text(row, "id"), x4_json_int(row, "delivered-ms"),
                                 place ? group.text : NULL);
 
+        affected_add_entry(&b->affected, row);
         if (place)
             bulk_count_place(b, place);
         json_object_set_new(item, "mailbox", json_string(dn));
@@ -114,7 +115,7 @@ static int delete_matching(struct ctl *ctl, const char *mailbox)
                      place.text, delete_item, .deletes = true, .count_name = "removed"};
 
     b.is_terse = mailbox != NULL; /* Scripts rely on the output of release 0.5. */
-    bulk_begin(&b);
+    bulk_begin(&b, "entries");
     if (mailbox)
         select_in(&b, resolve(ctl, "mailbox", mailbox, &b.status), NULL);
     else if (b.status == EXIT_DONE)

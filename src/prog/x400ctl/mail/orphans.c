@@ -3,6 +3,8 @@
  * removed. An operator can list and export them, move them to another mailbox, or delete them. */
 #include "prog/x400ctl/mail/mail.h"
 
+#include "prog/x400ctl/request/affected.h"
+
 static void show_orphans(const json_t *json)
 {
     static const struct column columns[] = {
@@ -77,10 +79,15 @@ int delete_orphans(struct ctl *ctl, const char *number, long long *deleted)
 static int confirm_orphans(struct ctl *ctl)
 {
     struct request r = numbered_request(ctl, "GET", "orphans", "");
+    struct affected affected = affected_begin(ctl, "entries");
 
-    if (request_send(&r))
-        r.status =
-            confirm_deletion(&ctl->args, (long long)json_array_size(r.json), "the removed mailbox");
+    if (!request_send(&r))
+        return request_end(&r);
+    JSON_FOR(entry, r.json)
+        affected_add_entry(&affected, entry);
+    affected_show(affected_describe(&affected));
+    r.status =
+        confirm_deletion(&ctl->args, (long long)json_array_size(r.json), "the removed mailbox");
     return request_end(&r);
 }
 

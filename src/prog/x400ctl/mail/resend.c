@@ -72,6 +72,12 @@ static bool is_forwarded_by(const json_t *deliveries, const json_t *row)
     return false;
 }
 
+static void select_message(struct bulk *b, const json_t *row, const char *group)
+{
+    bulk_add(b, x4_json_text(row, "id"), x4_json_int(row, "time-ms"), group);
+    affected_add_archived(&b->affected, row);
+}
+
 /* A message has an entry for its local sender and for each local recipient. One of them stands for
  * all others if it is the sender's, or if --to replaces the recipients. */
 static void select_messages(struct bulk *b, const json_t *rows)
@@ -101,8 +107,7 @@ static void select_messages(struct bulk *b, const json_t *rows)
         else if (!representative && is_forwarded_by(deliveries, row))
             bulk_skip(b, "a forwarded copy of a selected message");
         else
-            bulk_add(b, x4_json_text(row, "id"), x4_json_int(row, "time-ms"),
-                     is_readdressed ? NULL : group);
+            select_message(b, row, is_readdressed ? NULL : group);
     }
 }
 
@@ -115,7 +120,7 @@ int cmd_archive_resend(struct ctl *ctl)
         return resend_one(numbered_request(ctl, "POST", "archive", ""));
     if (ctl->args.word_count || !args_option(&ctl->args, "filter"))
         return complain(EXIT_USAGE, "specify either NUMBER or --filter FILTER [--dry-run]");
-    bulk_begin(&b);
+    bulk_begin(&b, "archive");
     select_messages(&b, bulk_find(&b, ctl, "/v1/archive"));
     return bulk_run(&b);
 }

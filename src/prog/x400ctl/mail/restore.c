@@ -63,10 +63,12 @@ static void select_missing(struct bulk *b, struct restore *restore)
     JSON_FOR(row, saved) {
         const char *id = x4_json_text_or(row, "id", "");
 
-        if (x4_json_int(present, id) == x4_json_int(row, "delivered-ms"))
+        if (x4_json_int(present, id) == x4_json_int(row, "delivered-ms")) {
             bulk_skip(b, "still in the mailbox");
-        else
-            bulk_add(b, id, x4_json_int(row, "delivered-ms"), NULL);
+            continue;
+        }
+        bulk_add(b, id, x4_json_int(row, "delivered-ms"), NULL);
+        affected_add_entry(&b->affected, row);
     }
 }
 
@@ -83,7 +85,7 @@ int cmd_mailbox_restore(struct ctl *ctl)
     if (!args_option(args, "from-socket"))
         return complain(EXIT_USAGE, "--from-socket is required; to restore from a file, run "
                                     "x400-backup restore-mailbox FILE MAILBOX");
-    bulk_begin(&b);
+    bulk_begin(&b, "entries");
     restore.to = resolve(ctl, "mailbox", target, &b.status);
     if (b.status != EXIT_DONE)
         return b.status;
@@ -97,6 +99,7 @@ int cmd_mailbox_restore(struct ctl *ctl)
             0,
             "specify the name that the mailbox has in the backup, and its current name with --to");
     select_missing(&b, &restore);
+    x4_json_replace(&ctl->hints, restore.backup.hints); /* The backup is what is searched. */
     status = bulk_run(&b);
     arena_free(&restore.backup.names);
     api_connection_free(&restore.backup.connection);

@@ -140,8 +140,12 @@ static int show_matching(struct ctl *ctl, struct search *search, const char *adv
         json_decref(events);
         if (search->has_more)
             report_truncation(0, "events", advice);
+        if (ctl->follows_events)
+            forget_hints(ctl);
         if (status != EXIT_DONE || !follow || ferror(stdout))
             return ferror(stdout) ? EXIT_REFUSED : status;
+        if (!ctl->follows_events)
+            show_hints(ctl);
         search->limit = SEARCH_ALL;
         ctl->follows_events = true;
         sleep(1);

@@ -143,6 +143,7 @@ static int some_items(struct ctl *ctl, const struct action *a)
     if (request_print(&r, NULL) && !ctl->json)
         printf("%lld %s, %lld refused\n", x4_json_int(r.json, "done"), a->done,
                x4_json_int(r.json, "refused"));
+    note_hints(ctl, r.json);
     if (r.status == EXIT_DONE && x4_json_int(r.json, "refused"))
         r.status = EXIT_REFUSED;
     return request_end(&r);

@@ -10,6 +10,8 @@
 #include "base/words.h"
 #include "cli/output/answer.h"
 #include "conf/schema/dn.h"
+#include "prog/x400ctl/request/affected.h"
+#include "prog/x400ctl/request/paging.h"
 
 #include <unistd.h>
 
@@ -53,12 +55,35 @@ static void show_counts(json_t *counts, const char *lead)
     }
 }
 
-static void show_preview(const json_t *preview, const char *done)
+/* x400d has already counted the addresses. */
+static json_t *describe_affected(struct ctl *ctl, const json_t *preview)
 {
+    const json_t *by = json_object_get(preview, "by");
+    const struct affected affected = {ctl,
+                                      "queue",
+                                      .from = {json_object_get(by, "sender")},
+                                      .to = {json_object_get(by, "recipient")},
+                                      .is_approximate = x4_json_flag(preview, "approximate"),
+                                      .unexamined = x4_json_int(preview, "matched") -
+                                                    x4_json_int(preview, "examined")};
+
+    return affected_describe(&affected);
+}
+
+static void show_preview(struct ctl *ctl, json_t *preview, const char *done)
+{
+    json_t *affected = describe_affected(ctl, preview);
+
+    if (ctl->json) {
+        json_object_set(preview, "affected", affected);
+        print_json(preview);
+        return;
+    }
     printf("%lld would be %s\n", x4_json_int(preview, "matched"), done);
     show_counts(json_object_get(json_object_get(preview, "by"), "connector"), "of ");
     show_counts(json_object_get(json_object_get(preview, "by"), "priority"), "");
     show_counts(json_object_get(preview, "skipped"), "skipped: ");
+    affected_show(affected);
 }
 
 static bool has_ended(const json_t *job)
@@ -104,8 +129,9 @@ bool queue_action_needs_confirmation(const struct args *args)
            may_ask(args);
 }
 
-static int confirm_job(const struct args *args, const json_t *preview)
+static int confirm_job(struct ctl *ctl, const json_t *preview)
 {
+    const struct args *args = &ctl->args;
     const long long count = x4_json_int(preview, "matched");
 
     if (count == 0 || !queue_action_needs_confirmation(args))
@@ -114,6 +140,7 @@ static int confirm_job(const struct args *args, const json_t *preview)
         print_line(stdout, "Selected %lld item%s in the queue '%s'.", json_integer_value(items),
                    plural_s(json_integer_value(items)),
                    *queue == '/' ? conf_dn_leaf(queue) : queue);
+    affected_show(describe_affected(ctl, preview));
     if (strcmp(args_verb(args), "return") == 0)
         return confirm(args, "Bounce %lld queued item%s?", count, plural_s(count));
     return confirm(args, "Permanently delete %lld queued item%s without a bounce?", count,
@@ -134,13 +161,14 @@ int run_as_job(struct ctl *ctl, const char *done)
     json_object_update(selecting, body);
     request_set_json(&preview, selecting);
     if (args_option(&ctl->args, "dry-run")) {
-        if (request_print(&preview, NULL) && !ctl->json)
-            show_preview(preview.json, done);
+        if (request_send(&preview))
+            show_preview(ctl, preview.json, done);
     } else if (request_send(&preview)) {
-        preview.status = confirm_job(&ctl->args, preview.json);
+        preview.status = confirm_job(ctl, preview.json);
         if (preview.status == EXIT_DONE)
             preview.status = run_job(ctl, body, preview.json, done);
     }
+    note_hints(ctl, preview.json);
     json_decref(body);
     return request_end(&preview);
 }

@@ -13,6 +13,7 @@ struct ctl {
     struct api_connection *connection;
     struct args args;
     json_t *kept;                /* see keep() */
+    json_t *hints;               /* why a search may have found nothing; see show_hints() */
     struct arena names;          /* the DNs that short names have turned out to mean */
     struct slice quoted_subject; /* of a reply: see struct ipm_message */
     const struct ats *answered;  /* of a reply: see struct ua_ats_request */

@@ -81,12 +81,14 @@ static void select_entries(struct bulk *b, const json_t *rows, const char *to)
                       x4_json_text_is(row, "direction", "to-aftn") ? "AFTN" : "AMHS",
                       has_new_addressee(row, to) ? ", originally for other addressees" : "");
 
-        if (x4_json_text(row, "bulk-skip"))
+        if (x4_json_text(row, "bulk-skip")) {
             bulk_skip(b, x4_json_text(row, "bulk-skip"));
-        else if (cover_addressees(covered, original, to ? to : x4_json_text(row, "addressees")))
+        } else if (cover_addressees(covered, original, to ? to : x4_json_text(row, "addressees"))) {
             bulk_add(b, first, x4_json_int(row, "time-ms"), group.text);
-        else
+            affected_add_aftn(&b->affected, row);
+        } else {
             bulk_skip(b, "a copy of a selected message");
+        }
     }
 }
 
@@ -98,7 +100,7 @@ int position_resend_matching(struct ctl *ctl, json_t *order)
     const bool is_forced = args_option(&ctl->args, "force") != NULL;
     int status;
 
-    bulk_begin(&b);
+    bulk_begin(&b, "journal");
     /* Without --force all runs have the same key, so that a repeated command sends nothing twice.
      */
     json_object_set_new(order, "key",
@@ -116,6 +118,12 @@ int position_resend_matching(struct ctl *ctl, json_t *order)
 static struct request act_on_case(const struct bulk *b, const json_t *item)
 {
     return send_order(b, "case", item);
+}
+
+static void select_case(struct bulk *b, const json_t *row)
+{
+    bulk_add(b, x4_json_text(row, "case"), x4_json_int(row, "time-ms"), x4_json_text(row, "title"));
+    affected_add_aftn(&b->affected, json_object_get(row, "message"));
 }
 
 static void skip_case(struct bulk *b, const json_t *row)
@@ -165,8 +173,7 @@ static void select_cases(struct bulk *b, const json_t *rows, const char *action)
 
         if (find_item(json_object_get(row, "bulk-actions"), "action", action) ||
             (unavailable && is_readdressed))
-            bulk_add(b, x4_json_text(row, "case"), x4_json_int(row, "time-ms"),
-                     x4_json_text(row, "title"));
+            select_case(b, row);
         else if (unavailable)
             bulk_skip(b, x4_json_text_or(unavailable, "reason", ""));
         else
@@ -184,7 +191,7 @@ int position_act_on_matching(struct ctl *ctl, json_t *order)
                      verb.text,   done.text,    .apply = act_on_case,
                      .place = "", .ctx = order, .skipping_fails = true};
 
-    bulk_begin(&b);
+    bulk_begin(&b, "cases");
     select_cases(&b, find(&b, "cases"), action);
     /* A misspelt kind is a valid filter, and must not look like a success. */
     if (b.status == EXIT_DONE && !ctl->json && !json_array_size(b.items) &&

@@ -92,6 +92,8 @@ json_t *position_gather(struct ctl *ctl, const char *path, const char *filter, i
         result = gather_from(&r, label, found);
         *status = *status ? *status : result;
     }
+    if (json_array_size(json_object_get(found, "items")) > 0)
+        forget_hints(ctl);
     request_end(&all);
     return found;
 }

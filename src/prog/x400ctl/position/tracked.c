@@ -76,17 +76,19 @@ static int search_tracking(struct ctl *ctl, json_t *found, int64_t oldest_ms)
     enum { NEWEST_SHOWN = 20 };
     struct request r = request_begin(ctl, "GET", "/v1/track/search");
     const json_t *rows;
+    bool has_more;
 
     request_add(&r, "filter", x4_json_text(found, "tracking"));
     request_add_int(&r, "limit", NEWEST_SHOWN);
     rows = request_send(&r) ? json_object_get(r.json, "items") : NULL;
     for (size_t i = 0; !r.status && i < json_array_size(rows); i++)
         r.status = keep_if_new(ctl, json_array_get(rows, i), found);
-    if (r.status || !x4_json_int(r.json, "next"))
-        return request_end(&r);
-    if (oldest_ms)
+    has_more = !r.status && x4_json_int(r.json, "next");
+    if (has_more && oldest_ms)
         r.status = add_waiting(ctl, found, oldest_ms);
-    if (!r.status)
+    if (json_array_size(rows) > 0)
+        forget_hints(ctl);
+    if (has_more && !r.status)
         complain(0,
                  "in the MTA, only the newest messages and those queued for a channel were "
                  "searched; for a full search, run: x400ctl track --filter '%s'",

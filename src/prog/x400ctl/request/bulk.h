@@ -7,16 +7,16 @@
  * and events. The requests are sent one after the other, which keeps the order of messages, and
  * leaves at most one item in doubt after a failure. A command looks like this:
  *
- *     bulk_begin(&b);
+ *     bulk_begin(&b, "archive");
  *     rows = bulk_find(&b, ctl, path);
  *     JSON_FOR(row, rows)
- *         bulk_add() or bulk_skip();
+ *         bulk_add() and affected_add_archived(), or bulk_skip();
  *     return bulk_run(&b);
  *
  * After a failure, the later steps do nothing. */
 #pragma once
 
-#include "prog/x400ctl/request/request.h"
+#include "prog/x400ctl/request/affected.h"
 
 struct bulk {
     struct ctl *ctl;
@@ -41,10 +41,12 @@ struct bulk {
     int64_t run_ms; /* if resumable: the time of the first run, which also identifies it */
     json_t *items, *groups, *skipped;
     json_t *places; /* a second breakdown for the preview */
+    struct affected affected;
     int64_t oldest_ms, newest_ms;
 };
 
-void bulk_begin(struct bulk *b);
+/* list is as in struct affected. */
+void bulk_begin(struct bulk *b, const char *list);
 /* Returns the matching rows of a route that lists the newest first, in reverse order. The daemon
  * is that of `source`. The result is valid until the command ends. */
 json_t *bulk_find(struct bulk *b, struct ctl *source, const char *path);

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/request/bulk.h"
 
 #include "os/terminal/terminal.h"
+#include "prog/x400ctl/request/paging.h"
 
 #include <signal.h>
 #include <unistd.h>
@@ -49,6 +50,8 @@ static void show_preview(const struct bulk *b)
     if (json_array_size(b->items) > 1 && output_is_for_people())
         printf("Oldest: %s; newest: %s\n", zoned_time_text(b->oldest_ms).text,
                zoned_time_text(b->newest_ms).text);
+    if (json_array_size(b->items) > 0)
+        affected_show(affected_describe(&b->affected));
 }
 
 /* counts is NULL for a dry run. */
@@ -64,6 +67,8 @@ static void show_json(const struct bulk *b, const size_t *counts)
     if (b->count_name)
         json_object_set_new(json, b->count_name,
                             json_integer((json_int_t)(counts ? counts[DONE] : matched)));
+    if (!counts)
+        json_object_set(json, "affected", affected_describe(&b->affected));
     json_object_set(json, "items", b->items);
     print_json(json);
     json_decref(json);
@@ -182,6 +187,8 @@ int bulk_run(struct bulk *b)
     const size_t total = json_array_size(b->items);
     size_t counts[OUTCOMES] = {0};
 
+    if (total || json_object_size(b->skipped))
+        forget_hints(b->ctl);
     if (b->status != EXIT_DONE)
         return b->status;
     if (args_option(args, "dry-run")) {

@@ -87,10 +87,11 @@ static void identify_run(struct bulk *b)
                      RESUMABLE_HOURS);
 }
 
-void bulk_begin(struct bulk *b)
+void bulk_begin(struct bulk *b, const char *list)
 {
     const char *filter = args_option(&b->ctl->args, "filter");
 
+    b->affected = affected_begin(b->ctl, list);
     b->items = keep(b->ctl, json_array());
     b->groups = keep(b->ctl, json_object());
     b->places = keep(b->ctl, json_object());

@@ -4,6 +4,43 @@
 
 enum { ASKED_AT_ONCE = 1000 };
 
+void note_hints(struct ctl *ctl, const json_t *answer)
+{
+    json_t *hints = json_object_get(answer, "hints");
+
+    if (hints && !ctl->json)
+        x4_json_replace(&ctl->hints, json_incref(hints));
+}
+
+void forget_hints(struct ctl *ctl)
+{
+    x4_json_replace(&ctl->hints, NULL);
+}
+
+/* complain() would reformat the addresses in the suggested terms. */
+void show_hints(struct ctl *ctl)
+{
+    fflush(stdout);
+    JSON_FOR(hint, ctl->hints) {
+        fputs("Hint: ", stderr);
+        print_safe(stderr, json_string_value(hint));
+        fputc('\n', stderr);
+    }
+    forget_hints(ctl);
+}
+
+/* Each empty page has the hints, but they apply only if the search ends without any rows. */
+static void examine_page(struct request *r)
+{
+    const bool is_last_page = json_is_null(json_object_get(r->json, "next"));
+
+    if (json_array_size(json_object_get(r->json, "items")) > 0 ||
+        json_array_size(json_object_get(r->json, "messages")) > 0)
+        r->has_rows = true;
+    if (is_last_page && !r->has_rows)
+        note_hints(r->ctl, r->json);
+}
+
 bool request_next_page(struct request *r, const char *cursor_name)
 {
     const json_t *next = json_object_get(r->json, "next");
@@ -18,7 +55,8 @@ bool request_next_page(struct request *r, const char *cursor_name)
         request_add_int(r, cursor_name, json_integer_value(next));
     else
         request_add(r, cursor_name, json_string_value(next));
-    request_send(r);
+    if (request_send(r))
+        examine_page(r);
     r->target.len = len;
     return r->status == EXIT_DONE;
 }

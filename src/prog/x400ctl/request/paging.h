@@ -14,6 +14,14 @@ bool request_next_page(struct request *r, const char *cursor_name);
  * "items" of all pages and the "next" of the last page. Returns false on failure. */
 bool request_pages(struct request *r, int64_t limit, int64_t page_rows);
 
+/* If a search has found nothing, prints x400d's explanation on standard error. This is called at
+ * the end of every command. A command that combines searches calls forget_hints() if any of them
+ * has found something. */
+void show_hints(struct ctl *ctl);
+void forget_hints(struct ctl *ctl);
+/* Keeps the hints of a response for show_hints(). The functions in this file do that themselves. */
+void note_hints(struct ctl *ctl, const json_t *answer);
+
 #define SEARCH_ALL SIZE_MAX /* limit that fetches all rows, with the default page size */
 
 struct search {

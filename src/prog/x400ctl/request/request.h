@@ -39,6 +39,7 @@ struct request {
     /* If set, request_change() applies it to the answer that --json prints. */
     void (*rearrange)(json_t *answer);
     struct progress progress; /* of a paged search */
+    bool has_rows;            /* An earlier page of the search was not empty. */
 
     /* The last answer. */
     bool is_sent;

@@ -21,6 +21,12 @@ const thenReload = (onDone: () => void) => () => {
   ordersGiven.value++;
 };
 
+/** The origin is the filing time, a space and the originator. */
+const addressesOf = (e: Api.AftnEntry) => ({
+  from: e.origin?.split(' ').at(-1),
+  to: e.addressees?.split(' '),
+});
+
 function Addressees(props: { value: string; onChange: (value: string) => void }) {
   return (
     <TextField
@@ -58,6 +64,7 @@ function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
         id: e.entry,
         ms: e['time-ms'],
         group: `${e.priority ?? ''} to the ${e.direction === 'to-aftn' ? 'AFTN' : 'AMHS'}${note}`,
+        addresses: addressesOf(e),
         skip: e['bulk-skip'] ?? (cover(e, to) ? undefined : A_COPY),
         apply: sender(gateway, { action: 'again', entry: first, draft }),
       };
@@ -66,6 +73,7 @@ function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
   return (
     <BulkDialog
       words={RESEND}
+      list="journal"
       plan={plan}
       resumeAs={`${location.pathname} ${addressees.trim()}`}
       fixedKey={isForced ? undefined : RESEND_KEY}
@@ -93,6 +101,7 @@ export function JournalBar({
     <BulkBar
       label="Send again…"
       need="operate"
+      filter={filter}
       selection={selection}
       shown={shown}
       id={(e) => e.entry}
@@ -134,12 +143,14 @@ export function HandleCases({ gateway, onDone, ...rest }: Props<Api.AftnCase>) {
         id: c.case,
         ms: c['time-ms'],
         group: `“${c.title}”`,
+        addresses: c.message && addressesOf(c.message),
         skip: whySkipped(c, action),
         apply: sender(gateway, { action, case: c.case, draft, comment: comment || undefined }),
       }));
   return (
     <BulkDialog
       words={HANDLE}
+      list="cases"
       plan={plan}
       isDestructive
       disabled={

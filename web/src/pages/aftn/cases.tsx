@@ -205,6 +205,7 @@ export function Cases({ gateway, others, tab, id }: Props & { others: Api.Gatewa
       </Loaded>
       {maySelect && (
         <BulkBar
+          filter={filter}
           label="Handle…"
           need="operate"
           selection={selection}

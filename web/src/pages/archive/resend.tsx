@@ -41,6 +41,12 @@ function plan(rows: Row[], address?: string): Item[] {
     id: row.id,
     ms: row['time-ms'],
     group: address ? `to ${address}` : RECIPIENTS[row.direction],
+    addresses: {
+      from: row.originator,
+      to: row.to,
+      mailbox: row.mailbox,
+      isCut: row.direction === 'sent' && row.recipients > row.to.length,
+    },
     skip: whySkipped(row),
     apply: (key) =>
       call('POST /v1/archive/{id}/resend', {
@@ -58,6 +64,7 @@ function ResendArchived(props: SelectedProps<Row>) {
   return (
     <BulkDialog
       words={RESEND}
+      list="archive"
       plan={(rows) => plan(rows, meant.data?.address)}
       resumeAs={`${location.pathname} ${meant.data?.address ?? ''}`}
       disabled={text !== to || meant.loading || Boolean(meant.error)}
@@ -80,6 +87,7 @@ export function ArchiveBar({ filter, selection, shown }: ListProps<Row>) {
     <BulkBar
       label="Send again…"
       need={CHANGE}
+      filter={filter}
       selection={selection}
       shown={shown}
       id={(row) => row.id}

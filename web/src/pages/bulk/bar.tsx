@@ -11,6 +11,8 @@ import { allRows } from './plan';
 export interface SelectedProps<T> {
   /** In the order of the list. */
   rows: Resource<T[]>;
+  /** The filter that has selected the rows, unless they were chosen one by one. */
+  filter?: string;
   onClose: () => void;
   onDone: () => void;
 }
@@ -21,7 +23,7 @@ export interface ListProps<T> {
   shown?: T[];
 }
 
-interface BulkBarProps<T> extends Omit<ListProps<T>, 'filter'> {
+interface BulkBarProps<T> extends ListProps<T> {
   label: string;
   need: Need;
   id: (row: T) => string;
@@ -33,6 +35,7 @@ interface BulkBarProps<T> extends Omit<ListProps<T>, 'filter'> {
 export function BulkBar<T>({
   label,
   need,
+  filter,
   selection,
   shown = [],
   id,
@@ -68,7 +71,13 @@ export function BulkBar<T>({
           </div>
         </div>
       )}
-      {chosen && dialog({ rows, onClose: () => choose(undefined), onDone: selection.clear })}
+      {chosen &&
+        dialog({
+          rows,
+          filter: chosen === 'all' ? filter : undefined,
+          onClose: () => choose(undefined),
+          onDone: selection.clear,
+        })}
     </>
   );
 }

@@ -5,17 +5,8 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { count, plural } from '../../format';
 import type { Resource } from '../../resource';
 import { askPassword } from '../../session';
-import {
-  Button,
-  Dialog,
-  downloadCsv,
-  ErrorNotice,
-  Facts,
-  Notice,
-  Text,
-  TextField,
-  Time,
-} from '../../ui';
+import { Button, Dialog, downloadCsv, ErrorNotice, Notice, Text, TextField, Time } from '../../ui';
+import { AffectedFacts, countAddresses, useAffected, type Affected } from './affected';
 import { applyNext, type Item, type Progress } from './plan';
 import { forgetRun, resumeRun, savePosition, saveRun } from './unfinished';
 
@@ -55,7 +46,7 @@ function Lines({ lines }: { lines: string[] }) {
   );
 }
 
-function Preview({ plan }: { plan: Item[] }) {
+function Preview({ plan, affected }: { plan: Item[]; affected: Affected }) {
   const items = plan.filter((item) => !item.skip);
   const skipped = tally(plan.flatMap(({ skip }) => (skip ? [`skipped: ${skip}.`] : [])));
   const places = tally(items.flatMap(({ place }) => place ?? []));
@@ -63,7 +54,8 @@ function Preview({ plan }: { plan: Item[] }) {
   const time = (ms?: number) => ms && <Time ms={ms} />;
   return (
     <>
-      <Facts
+      <AffectedFacts
+        affected={affected}
         facts={{
           Selected: items.length ? (
             <Lines lines={tally(items.map(({ group }) => group))} />
@@ -190,6 +182,9 @@ interface BulkDialogProps<T> {
   words: Words;
   /** The selected rows. */
   rows: Resource<T[]>;
+  /** The list that the rows are from, and the filter that has selected them. */
+  list: Api.SelectedAddresses['list'];
+  filter?: string;
   plan: (rows: T[]) => Item[];
   /** Names the action and its parameters, if an unfinished run must survive a reload. */
   resumeAs?: string;
@@ -209,7 +204,7 @@ interface BulkDialogProps<T> {
 }
 
 export function BulkDialog<T>(props: BulkDialogProps<T>) {
-  const { words, rows, isDestructive, resumeAs, onClose } = props;
+  const { words, rows, list, filter, isDestructive, resumeAs, onClose } = props;
   const [typed, setTyped] = useState('');
   const [confirmed, setConfirmed] = useState<Job>();
   const [startsOver, setStartsOver] = useState(false);
@@ -218,6 +213,8 @@ export function BulkDialog<T>(props: BulkDialogProps<T>) {
   const resumed = whole && resumeAs && !startsOver ? resumeRun(resumeAs, whole) : undefined;
   const plan = resumed?.plan ?? whole;
   const items = plan?.filter((item) => !item.skip) ?? [];
+  const addresses = countAddresses(items.flatMap((item) => item.addresses ?? []));
+  const affected = useAffected(items.length ? { list, filter, ...addresses } : undefined);
   const mustType = isDestructive && items.length > TYPED_ABOVE;
   const label = `${words.verb} ${plan ? plural(items.length, words.one, words.many) : words.many}`;
   const isUntyped = mustType && typed.replace(/\D/g, '') !== String(items.length);
@@ -244,6 +241,7 @@ export function BulkDialog<T>(props: BulkDialogProps<T>) {
         disabled:
           props.disabled ||
           !items.length ||
+          affected.isPending ||
           (isUntyped && `Enter the number of ${words.many} to confirm`),
       }}
     >
@@ -258,7 +256,7 @@ export function BulkDialog<T>(props: BulkDialogProps<T>) {
           </Button>
         </Notice>
       )}
-      {plan && <Preview plan={plan} />}
+      {plan && <Preview plan={plan} affected={affected} />}
       {mustType && (
         <TextField
           label={`Type ${items.length} to confirm`}

@@ -3,6 +3,7 @@
 // first, and each item then gets its own request, oldest first.
 import { asApiError } from '../../api';
 import type { Query } from '../../format';
+import type { Addresses } from './affected';
 
 export interface Item {
   id: Api.Id;
@@ -11,6 +12,8 @@ export interface Item {
   group: string;
   /** A second breakdown for the preview, such as "in ann". */
   place?: string;
+  /** Undefined if the item is not about a message. */
+  addresses?: Addresses;
   /** Why the item is left alone. */
   skip?: string;
   /** Sends the request. `key` is the same if the request has to be repeated. */

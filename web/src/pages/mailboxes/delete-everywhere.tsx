@@ -3,7 +3,8 @@
 import { useState } from 'preact/hooks';
 import { asApiError, call } from '../../api';
 import { useLoad } from '../../resource';
-import { Button, Dialog, Text, TextField } from '../../ui';
+import { Button, Dialog, Hints, Text, TextField } from '../../ui';
+import { addressesOfEntry } from '../bulk/affected';
 import { BulkDialog } from '../bulk/dialog';
 import { allRows, type Item } from '../bulk/plan';
 import { asFilter } from '../track/filter';
@@ -31,19 +32,22 @@ function describe({ kind, originator = 'an unknown sender', subject }: Api.Entry
   return subject ? `from ${originator}: ${subject}` : `from ${originator}`;
 }
 
-async function find(filter: string, signal: AbortSignal): Promise<Item[]> {
+async function find(filter: string, signal: AbortSignal) {
   const items: Item[] = [];
+  let hints: string[] | undefined;
   const mailboxes = await allRows((query) =>
     call('GET /v1/mailboxes/search', { query: { ...query, filter: 'entries>0' }, signal }),
   );
   for (const { mailbox: dn, name } of mailboxes) {
-    const rows = await allRows((query) =>
-      call('GET /v1/mailboxes{dn}/entries', {
+    const rows = await allRows(async (query) => {
+      const page = await call('GET /v1/mailboxes{dn}/entries', {
         path: { dn },
         query: { ...query, filter, sort: 'delivered' },
         signal,
-      }),
-    );
+      });
+      hints = page.hints;
+      return page;
+    });
     for (const row of rows) {
       const { id, 'delivered-ms': ms } = row;
       items.push({
@@ -51,18 +55,19 @@ async function find(filter: string, signal: AbortSignal): Promise<Item[]> {
         ms,
         group: describe(row),
         place: `in ${name}`,
+        addresses: addressesOfEntry(row),
         apply: () => deleteEntry(dn, id),
       });
     }
   }
-  return items;
+  return { items, hints: items.length ? undefined : hints };
 }
 
 export function DeleteEverywhere() {
   const [step, setStep] = useState<'filter' | 'preview'>();
   const [text, setText] = useState('');
   const filter = asFilter(text).trim();
-  const rows = useLoad(step === 'preview' ? filter : null, (signal) => find(filter, signal));
+  const found = useLoad(step === 'preview' ? filter : null, (signal) => find(filter, signal));
   const error = AMBIGUOUS_TIME.test(filter)
     ? 'Ambiguous unit. Specify minutes as 6min, or months in days, as 180d.'
     : undefined;
@@ -94,7 +99,9 @@ export function DeleteEverywhere() {
       {step === 'preview' && (
         <BulkDialog
           words={WORDS}
-          rows={rows}
+          rows={{ ...found, data: found.data?.items }}
+          list="entries"
+          filter={filter}
           plan={(items) => items}
           isDestructive
           needsPassword
@@ -108,6 +115,7 @@ export function DeleteEverywhere() {
             </code>{' '}
             are deleted permanently. Copies in the queue and in the archive are kept.
           </p>
+          {!found.loading && <Hints hints={found.data?.hints} />}
         </BulkDialog>
       )}
     </>

@@ -127,7 +127,9 @@ function useTicks(view: string | undefined, rows: readonly Row[]): Selection {
   };
 }
 
-function Ticked({ dn, selection: { ids, clear } }: { dn: Api.Dn; selection: Selection }) {
+function Ticked({ dn, selection, shown }: { dn: Api.Dn; selection: Selection; shown?: Row[] }) {
+  const { ids, clear } = selection;
+  const rows = shown?.filter((row) => selection.has(row.id));
   return (
     <div class="selection-bar row">
       <span class="dim" role="status">
@@ -140,7 +142,7 @@ function Ticked({ dn, selection: { ids, clear } }: { dn: Api.Dn; selection: Sele
         <Button need={CHANGE} onClick={() => changeEntries('unread', dn, ids).then(clear)}>
           Mark unread
         </Button>
-        <DeleteEntries dn={dn} ids={ids} onDone={clear} />
+        <DeleteEntries dn={dn} ids={ids} rows={rows} onDone={clear} />
       </div>
     </div>
   );
@@ -204,7 +206,9 @@ export function Entries({
           />
         )}
       </Loaded>
-      {selection.ids.length > 0 && <Ticked dn={dn} selection={selection} />}
+      {selection.ids.length > 0 && (
+        <Ticked dn={dn} selection={selection} shown={list.data?.items} />
+      )}
       {pager}
     </>
   );

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { asApiError, call } from '../../api';
 import { nameOf, plural } from '../../format';
 import { Button, Dialog, toast } from '../../ui';
+import { addressesOfEntry, AffectedFacts, countAddresses, useAffected } from '../bulk/affected';
 import { mailboxChanges } from './draft';
 
 export const CHANGE = ['contents', 'operate'] as const;
@@ -34,14 +35,23 @@ export async function changeEntries(
 export function DeleteEntries({
   dn,
   ids,
+  rows = [],
   onDone,
 }: {
   dn: Api.Dn;
   ids: readonly Api.Id[];
+  /** The summaries of the entries, if they were chosen in a list. */
+  rows?: Api.EntrySummary[];
   onDone: () => void;
 }) {
   const [asked, setAsked] = useState(false);
   const what = plural(ids.length, 'entry', 'entries');
+  const addresses = countAddresses(rows.map(addressesOfEntry));
+  // A selected entry may have left the page since it was ticked.
+  const unexamined = (addresses.unexamined ?? 0) + ids.length - rows.length;
+  const affected = useAffected(
+    asked && rows.length ? { list: 'entries', ...addresses, unexamined } : undefined,
+  );
   async function run() {
     await changeEntries('delete', dn, ids);
     toast(`${what} deleted.`);
@@ -63,6 +73,7 @@ export function DeleteEntries({
             This cannot be undone. The originator is not notified unless the mailbox sends
             non-receipt notifications.
           </p>
+          {rows.length > 0 && <AffectedFacts affected={affected} />}
         </Dialog>
       )}
     </>

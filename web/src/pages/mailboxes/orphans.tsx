@@ -7,6 +7,7 @@ import { live } from '../../live';
 import { useApi } from '../../resource';
 import { Button, Dialog, Field, Grid, Section, toast, type Column } from '../../ui';
 import { RecipientInput } from '../directory/widgets/recipient';
+import { addressesOfEntry, AffectedFacts, countAddresses, useAffected } from '../bulk/affected';
 import { mailboxChanges } from './draft';
 import { EraseDialog } from './erase';
 import { loadMailbox } from './names';
@@ -63,6 +64,10 @@ function GiveDialog({ orphans, onClose }: Asking) {
 
 function DeleteDialog({ orphans, onClose }: Asking) {
   const run = () => deleteOrphans(orphans.id).then(onClose);
+  const rows = useApi('GET /v1/remains/{id}', { path: { id: orphans.id } }).data;
+  const affected = useAffected(
+    rows && { list: 'entries', ...countAddresses(rows.map(addressesOfEntry)) },
+  );
   return (
     <Dialog
       title={`Delete mail in “${nameOf(orphans.mailbox)}”`}
@@ -70,6 +75,7 @@ function DeleteDialog({ orphans, onClose }: Asking) {
       submit={{ label: `Delete ${entries(orphans.entries)}`, kind: 'danger', run }}
     >
       <p>This cannot be undone.</p>
+      <AffectedFacts affected={affected} />
     </Dialog>
   );
 }

@@ -10,13 +10,13 @@ import {
   Checkbox,
   CopyAsCtl,
   Dialog,
-  Facts,
   Loaded,
   Notice,
   SelectField,
   Text,
   TextField,
 } from '../../ui';
+import { AffectedFacts, useAffected, type Affected } from '../bulk/affected';
 import { useSubject } from '../track/subject';
 import { begin, preview, reasons, WORDS } from './jobs';
 
@@ -139,7 +139,13 @@ function Chosen({ id }: { id: Api.Id }) {
   );
 }
 
-function Summary({ shown }: { shown: Api.OrderPreview }) {
+function addressesOf(shown: Api.OrderPreview, filter?: string): Api.SelectedAddresses {
+  const { by, approximate, matched, examined = 0 } = shown;
+  const unexamined = matched - examined;
+  return { list: 'queue', filter, from: by.sender, to: by.recipient, approximate, unexamined };
+}
+
+function Summary({ shown, affected }: { shown: Api.OrderPreview; affected: Affected }) {
   const list = (counts: Record<string, number>) =>
     Object.entries(counts)
       .map(([name, n]) => `${nameOf(name)}: ${count(n)}`)
@@ -147,7 +153,8 @@ function Summary({ shown }: { shown: Api.OrderPreview }) {
   const oldest = shown['oldest-ms'];
   return (
     <>
-      <Facts
+      <AffectedFacts
+        affected={affected}
         facts={{
           Connectors: list(shown.by.connector),
           Priorities: list(shown.by.priority),
@@ -189,6 +196,7 @@ export function OrderDialog({ action, target, onClose, onBegun, onDone }: OrderD
   const previewed = useLoad(question, (signal) => preview({ ...order, ...target }, signal));
   const shown = previewed.view === question ? previewed.data : undefined;
   const matched = shown?.matched ?? 0;
+  const affected = useAffected(shown && matched ? addressesOf(shown, target.filter) : undefined);
   const mustType = action === 'delete' && matched > TYPED_ABOVE;
   const label = `${WORDS[action].verb} ${shown ? plural(matched, 'message') : 'messages'}`;
   async function run() {
@@ -208,6 +216,7 @@ export function OrderDialog({ action, target, onClose, onBegun, onDone }: OrderD
   }
   const disabled =
     !matched ||
+    affected.isPending ||
     (mustType &&
       typed.replace(/\D/g, '') !== String(matched) &&
       'Enter the number of messages to confirm');
@@ -223,7 +232,7 @@ export function OrderDialog({ action, target, onClose, onBegun, onDone }: OrderD
       {target.ids &&
         target.ids.length <= NAMED_MOST &&
         target.ids.map((id) => <Chosen key={id} id={id} />)}
-      <Loaded resource={previewed}>{(data) => <Summary shown={data} />}</Loaded>
+      <Loaded resource={previewed}>{(data) => <Summary shown={data} affected={affected} />}</Loaded>
       <OrderFields {...{ order, change }} />
       <TextField
         label="Comment (logged)"

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shows whose mail a bulk action affects. The console counts the addresses, and x400d describes them.
+import { call } from '../../api';
+import { count, plural } from '../../format';
+import { useLoad } from '../../resource';
+import { ErrorNotice, Facts, Notice, Text } from '../../ui';
+
+const ADDRESSES_MOST = 1000;
+
+/** The addresses of one item. */
+export interface Addresses {
+  /** "" for a report; undefined if unknown. */
+  from?: string;
+  to?: string[];
+  mailbox?: Api.Dn;
+  /** Further addresses that from: matches: those that a report is about. */
+  reported?: string[];
+  /** The item has more recipients than `to` lists. */
+  isCut?: boolean;
+}
+
+export const addressesOfEntry = (entry: Api.EntrySummary): Addresses => ({
+  from: entry.kind === 'report' ? '' : entry.originator,
+  reported: entry.results?.map(({ address }) => address),
+});
+
+export function countAddresses(items: Addresses[]): Omit<Api.SelectedAddresses, 'list'> {
+  let approximate = items.some(({ isCut }) => isCut);
+  function commonest(counted: string[], uncounted: string[] = []) {
+    const counts = new Map(uncounted.map((address) => [address, 0]));
+    for (const address of counted) counts.set(address, (counts.get(address) ?? 0) + 1);
+    if (counts.size > ADDRESSES_MOST) approximate = true;
+    return Object.fromEntries([...counts].sort((a, b) => b[1] - a[1]).slice(0, ADDRESSES_MOST));
+  }
+  const senders = items.flatMap(({ from }) => from ?? []);
+  const reported = items.flatMap((item) => item.reported ?? []);
+  const from = commonest(senders, reported);
+  const to = commonest(items.flatMap((item) => item.to ?? []));
+  const mailbox = commonest(items.flatMap((item) => item.mailbox ?? []));
+  return { from, to, mailbox, approximate, unexamined: items.length - senders.length };
+}
+
+/** Without a selection, nothing is requested. */
+export function useAffected(selection?: Api.SelectedAddresses) {
+  const question = selection ? JSON.stringify(selection) : null;
+  const { data, error, view } = useLoad(question, (signal) =>
+    call('POST /v1/affected', { body: selection, signal }),
+  );
+  const description = question && view === question ? data : undefined;
+  // The action must not be confirmed before a warning has had the chance to appear.
+  return { description, error, isPending: Boolean(question) && !description && !error };
+}
+
+export type Affected = ReturnType<typeof useAffected>;
+
+function listParties({ commonest, others }: Api.AffectedParties, noun: string): string {
+  const named = commonest.map((party) => `${party.name}: ${count(party.count)}`).join(', ');
+  return others ? `${named}, and ${plural(others, `more ${noun}`)}` : named;
+}
+
+/** `facts` are further rows of the table. */
+export function AffectedFacts(props: {
+  affected: Affected;
+  facts?: Parameters<typeof Facts>[0]['facts'];
+}) {
+  const { description, error } = props.affected;
+  return (
+    <>
+      {description?.warnings.map(({ text, choices }) => (
+        <Notice key={text} tone="warn">
+          <Text>{text}</Text>
+          {choices.map(({ name, term }) => (
+            <div key={term} class="exact-term">
+              <Text>{name}</Text>:{' '}
+              <code>
+                <Text>{term}</Text>
+              </code>
+            </div>
+          ))}
+        </Notice>
+      ))}
+      <Facts
+        facts={{
+          From: description && listParties(description.from, 'sender'),
+          To: description && listParties(description.to, 'recipient'),
+          ...props.facts,
+        }}
+      />
+      {description?.notes.map((note) => (
+        <p key={note} class="dim">
+          {note}
+        </p>
+      ))}
+      <ErrorNotice error={error} />
+    </>
+  );
+}
