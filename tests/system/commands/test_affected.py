@@ -74,6 +74,9 @@ def test_the_question_shows_it_and_piped_output_does_not(mta):
         assert ('Warning: from:ann matches 2' in screen) == ('from:ann' in command)
         status, out, err = mta.run(*command.split(), '--dry-run')
         assert status == 0 and 'would be' in out and 'joanna' not in out and ' from joanna\n' in err
+    first, _, last = (entry['id'] for entry in mta.entries('bob'))
+    screen = at_terminal(mta, 'mailbox', 'delete', 'bob', first, last)[1]
+    assert re.search(r'1 from ann\s+1 from joanna', screen)
     assert mta.run('queue', 'delete', '--filter', 'from:ann') == (0, '3 deleted, 0 refused\n', '')
 
 

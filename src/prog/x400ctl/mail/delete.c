@@ -6,11 +6,26 @@
 #include "prog/x400ctl/request/bulk.h"
 #include "prog/x400ctl/request/paging.h"
 
+/* A word that is not the number of an entry, such as "last", is counted as unexamined. */
+static void show_named(struct ctl *ctl)
+{
+    struct request r = mailbox_request(ctl, "GET", ctl->args.word[0], NULL);
+    struct affected affected = affected_begin(ctl, "entries");
+    const json_t *entries = request_fetch(&r, NULL);
+
+    for (size_t i = 1; entries && i < ctl->args.word_count; i++)
+        affected_add_entry(&affected, find_item(entries, "id", ctl->args.word[i]));
+    if (entries)
+        affected_show(affected_describe(&affected));
+}
+
 static int delete_named(struct ctl *ctl)
 {
     const long long count = (long long)ctl->args.word_count - 1;
     int worst = EXIT_DONE;
 
+    if (count > 1 && may_ask(&ctl->args))
+        show_named(ctl);
     if (count > 1 && confirm_deletion(&ctl->args, count, ctl->args.word[0]) != EXIT_DONE)
         return EXIT_REFUSED;
     for (size_t i = 1; i < ctl->args.word_count; i++) {
