@@ -93,8 +93,8 @@ FAULTS = {
          'have_urgent < association_limit(c) + p->urgent_associations &&',
          'have_urgent < association_limit(c) + p->urgent_associations + 1 &&')],
     'a failed open is never tried again': [
-        ('src/connector/x400/calling/attempts.c', 'c->retry_at = x400_now(c->x) + delay;',
-         'c->retry_at = INT64_MAX / 2;')],
+        ('src/connector/x400/retry/retry.c', 'in->now + take_delay(wait, in, failure->is_permanent);',
+         'INT64_MAX / 2 + take_delay(wait, in, failure->is_permanent);')],
     'an object stays that nobody needs': [
         ('src/mta/accept/inbound.c', '!w->error && !mta_work_is_needed(w))',
          '!w->error && !mta_work_is_needed(w) && w->object_id < 0)')],

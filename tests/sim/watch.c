@@ -286,8 +286,8 @@ static void check_times(struct sim_world *world, const struct sim_node *n,
 static bool could_begin(const struct x400_connector *c)
 {
     return c->base.queue->ready_count && c->profile.enabled && !c->base.removed && !c->limited &&
-           !c->x->all->draining && !c->retry_at && list_empty(&c->associations) &&
-           mta_node_state(c->x->mta) == MTA_NODE_READY && is_on(c);
+           !c->x->all->draining && c->retry.wait.reason == X400_NOT_DELAYED &&
+           list_empty(&c->associations) && mta_node_state(c->x->mta) == MTA_NODE_READY && is_on(c);
 }
 
 static void check_waiting(struct sim_world *world, const struct sim_node *n,

@@ -155,12 +155,16 @@ bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn 
 
 int x400_assoc_connect(struct x400_assoc *a, struct x400_connector *c, uint32_t timeout_ms)
 {
-    struct io_connect_params params = {.remote = a->peer, .timeout_ms = timeout_ms};
+    const struct x400_profile *p = &c->profile;
+    struct io_connect_params params = {.remote =
+                                           *x400_address_at(p, a->host_at % x400_address_count(p)),
+                                       .timeout_ms = timeout_ms};
 
+    a->peer = params.remote;
     a->initiator = true;
     a->state = X400_CONNECTING;
     io_addr_print(&a->peer, true, a->peer_text);
-    a->source = x400_next_source(c->x, &c->profile, &a->peer);
+    a->source = x400_next_source(c->x, p, &a->peer);
     if (a->source.is_bound) {
         params.local = &a->source.address;
         io_addr_print(params.local, false, a->local_text);
@@ -177,7 +181,7 @@ void x400_assoc_adopt(struct x400_assoc *a, struct x400_connector *c)
     connected(a);
 }
 
-void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, bool urgent)
+void x400_assoc_call(struct x400_connector *c, unsigned address, bool urgent)
 {
     struct x400 *x = c->x;
     const uint32_t timeout_ms = (uint32_t)conf_int(mta_server(x->mta), "open-timeout") * 1000;
@@ -189,14 +193,14 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
         return;
     }
     a->urgent = urgent;
-    a->host_at = c->host_at;
-    a->peer = *remote;
+    a->host_at = address;
     x400_assoc_join(a, c);
     error = x400_assoc_connect(a, c, timeout_ms);
     c->lacked_public_source = !a->source.is_public && x400_lacks_public_source(c);
     if (error) {
         x400_connector_failed(
-            c, a, x400_failure(X400_CAUSE_TCP, x400_why_not_connected(&a->source, remote, error)));
+            c, a,
+            x400_failure(X400_CAUSE_TCP, x400_why_not_connected(&a->source, &a->peer, error)));
         x400_assoc_free(a);
     }
 }

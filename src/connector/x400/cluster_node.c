@@ -114,10 +114,8 @@ void x400_leave_address(void *state, const struct io_addr *address)
  * that the queue comes back. */
 static void forget_attempts(struct x400_connector *c)
 {
-    x400_connector_may_call(c);
+    x400_note_event(c, X400_EV_QUEUE_LEFT);
     x400_resume_points_free(c);
-    x400_outage_end(c);
-    c->open_attempts = 0;
     *c->last_error = '\0';
     json_decref(c->failure);
     json_decref(c->collect.failure);

@@ -37,15 +37,10 @@ static unsigned usable(const struct x400_connector *c, bool urgent)
 
 static void call(struct x400_connector *c, bool urgent)
 {
-    const struct io_addr *addr;
-    unsigned count = x400_address_count(&c->profile);
-
+    x400_extra_attempts_give_way(c);
+    x400_note_event(c, X400_EV_ATTEMPT_BEGAN);
     x400_extra_attempts_begin(c);
-    c->called_at = x400_now(c->x);
-    c->distress.is_extra = c->distress.due_at && c->retry_at > c->called_at;
-    if (c->distress.due_at)
-        c->distress.due_at = c->distress.not_before = c->called_at + MTA_DISTRESS_RETRY_MS;
-    if (count == 0) {
+    if (x400_address_count(&c->profile) == 0) {
         if (!list_empty(&c->lookups))
             return;
         x400_connector_failed(
@@ -56,8 +51,7 @@ static void call(struct x400_connector *c, bool urgent)
                              : "remote-hosts is empty"));
         return;
     }
-    addr = x400_address_at(&c->profile, c->host_at % count);
-    x400_assoc_call(c, addr, urgent);
+    x400_assoc_call(c, x400_next_attempt(c, X400_REGULAR).address, urgent);
 }
 
 /* Each lane may have an association, or targets that hang could occupy all of them. */
@@ -93,7 +87,7 @@ int x400_open_now(struct connector *base)
 
     if (c->profile.schedule == CONF_NEVER || x400_off_hours(c))
         return X4_ESTATE;
-    x400_connector_may_call(c);
+    x400_note_event(c, X400_EV_TRY_NOW);
     return x400_connector_call(c);
 }
 
@@ -183,19 +177,13 @@ enum mta_activation x400_connector_activation(struct connector *base)
  * would use up several attempts at once. */
 static bool first_is_opening(const struct x400_connector *c)
 {
-    return usable(c, false) + usable(c, true) && (c->open_attempts || !x400_has_open(c));
+    return usable(c, false) + usable(c, true) && (c->retry.failures || !x400_has_open(c));
 }
 
 /* Ends a retry delay that is over. */
 static bool may_attempt(struct x400_connector *c)
 {
-    if (!x400_may_open(c) || x400_now(c->x) < x400_next_attempt(c))
-        return false;
-    if (c->retry_at) {
-        c->retry_at = 0;
-        c->hinted = c->hinted && c->planned_at; /* an attempt out of turn earns no other */
-    }
-    return true;
+    return x400_may_open(c) && x400_take_attempt(c, X400_REGULAR);
 }
 
 static void collect(struct x400_connector *c)
@@ -223,7 +211,7 @@ static void open_more(struct x400_connector *c)
     if (!may_attempt(c) || first_is_opening(c) || (have && waits_for_store(c)))
         return;
     urgent = have >= association_limit(c) && urgent_waits(c);
-    needed = urgent || (c->open_attempts ? connector_sendable(&c->base) > 0 : have < wanted(c));
+    needed = urgent || (c->retry.failures ? connector_sendable(&c->base) > 0 : have < wanted(c));
     if (!needed || !has_room(c, urgent) || x400_keeps_one_free(c, MTA_RANK_NON_URGENT) ||
         is_limited(c))
         return;
@@ -237,7 +225,7 @@ static void call_to_recover(struct x400_connector *c)
 {
     if (!x400_may_open(c) || connector_is_paused(&c->base))
         c->recovery.calls_due = 0;
-    while (c->recovery.calls_due && x400_now(c->x) >= x400_next_attempt(c) &&
+    while (c->recovery.calls_due && !x400_is_delayed(c) &&
            usable(c, false) < association_limit(c) && has_room(c, false) && !x400_is_full(c->x)) {
         c->recovery.calls_due--;
         call(c, false);
@@ -331,6 +319,7 @@ static bool pass_hanging_calls(struct x400_connector *c)
 {
     struct x400_assoc *newest = NULL;
     unsigned count = 0, accepted = 0;
+    struct x400_retry_input in;
 
     LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
         if (a->initiator && a->state < X400_OPEN && !a->is_extra) {
@@ -353,35 +342,27 @@ static bool pass_hanging_calls(struct x400_connector *c)
     mta_queue_open_failed_early(
         c->x->mta, c->base.queue, c->profile.max_open_retries,
         "the remote MTA is not responding, and a distress message is queued");
-    return accepted <= x400_address_count(&c->profile) ||
-           x400_now(c->x) >= c->called_at + X400_DISTRESS_RESTRAINT_MS;
+    in = x400_situation(c);
+    return x400_retry_allows_distress(&c->retry, &in, accepted);
 }
 
-/* An association that is free, or is being opened, first gets a moment to take the message. These
- * calls do not put off the retry that was planned, and so use up no attempts. */
+static enum x400_retry_event distress_state(struct x400_connector *c)
+{
+    if (!distress_needs_call(c) || !x400_may_open(c))
+        return X400_EV_DISTRESS_GONE;
+    if (usable(c, false) == all_taken_up(c) && !usable(c, true))
+        return X400_EV_DISTRESS_UNSERVED;
+    return X400_EV_DISTRESS_SERVED;
+}
+
 static void call_for_distress(struct x400_connector *c)
 {
-    struct x400_distress *d = &c->distress;
-    int64_t now;
-
-    if (!distress_needs_call(c) || !x400_may_open(c)) {
-        d->due_at = 0;
-        return;
-    }
-    now = x400_now(c->x);
-    if (usable(c, false) == all_taken_up(c) && !usable(c, true))
-        d->due_at = c->host_tried ? now : d->not_before;
-    else if (!d->due_at)
-        d->due_at = (x400_has_open(c) ? now : c->called_at) + MTA_DISTRESS_RETRY_MS;
-    if (now < d->due_at)
-        return;
-    d->due_at = now + MTA_DISTRESS_RETRY_MS;
-    if (!pass_hanging_calls(c))
+    x400_note_event(c, distress_state(c));
+    if (!x400_take_attempt(c, X400_DISTRESS) || !pass_hanging_calls(c))
         return;
     if (!has_room_for_distress(c))
         x400_distress_make_room(c);
-    if (!c->planned_at)
-        c->planned_at = c->retry_at;
+    x400_note_event(c, X400_EV_DISTRESS_CALLS);
     if (!is_limited(c))
         x400_connector_call(c);
 }
@@ -428,6 +409,6 @@ void x400_dispatch(struct connector *base)
     if (connector_sendable(&c->base))
         open_more(c);
     collect(c);
-    if (x400_next_attempt(c) > x400_now(c->x) || x400_off_hours(c))
+    if (x400_is_delayed(c) || x400_off_hours(c))
         x400_set_wake_up(c); /* except while we may not call */
 }

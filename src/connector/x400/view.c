@@ -19,7 +19,7 @@ static const char *connector_state(struct x400_connector *c)
         if (!x400_is_extra_attempt(a))
             return "opening";
     }
-    if (c->retry_at || x400_next_attempt(c) > x400_now(c->x))
+    if (x400_next_attempt(c, X400_REGULAR).reason != X400_NOT_DELAYED)
         return "retrying";
     return x400_off_hours(c) ? "scheduled" : "idle";
 }
@@ -37,15 +37,16 @@ static unsigned open_count(const struct x400_connector *c)
 static int64_t next_open(struct x400_connector *c)
 {
     const int64_t collection = x400_collect_next_ms(c);
+    const struct x400_attempt distress = x400_next_attempt(c, X400_DISTRESS);
 
     if (collection && !c->base.queue->count && !x400_off_hours(c))
         return collection;
     if (connector_is_paused(&c->base) && !connector_sendable(&c->base))
         return c->base.pause.until_ms == INT64_MAX ? 0 : c->base.pause.until_ms;
-    if (c->distress.due_at)
-        return x400_wall(c->x) + c->distress.due_at - x400_now(c->x);
-    if (x400_next_attempt(c) > x400_now(c->x))
-        return x400_wall(c->x) + x400_next_attempt(c) - x400_now(c->x);
+    if (distress.reason != X400_NOT_PLANNED)
+        return x400_wall(c->x) + distress.at - x400_now(c->x);
+    if (x400_is_delayed(c))
+        return x400_wall(c->x) + x400_next_attempt(c, X400_REGULAR).at - x400_now(c->x);
     return x400_off_hours(c) ? c->times.until : 0;
 }
 
@@ -60,7 +61,7 @@ void x400_view(struct connector *base, struct connector_view *view)
         .remote_name = c->profile.remote_name,
         .last_error = c->last_error,
         .next_open_ms = next_open(c),
-        .open_attempts = c->open_attempts,
+        .open_attempts = c->retry.failures,
         .collecting = x400_collect_json(c),
         .two_way_refused = x400_fallback_json(c),
     };
@@ -84,7 +85,7 @@ void x400_figures(struct connector *base, struct connector_figures *f)
     f->failure = c->failure;
     f->failing_since_ms = c->failing_since;
     if (c->profile.opens_early)
-        f->opens_count_from_ms = x400_wall(c->x) + c->attempt_until - x400_now(c->x);
+        f->opens_count_from_ms = x400_wall(c->x) + c->retry.interval.until - x400_now(c->x);
     f->max_open_retries = c->profile.max_open_retries;
     f->open_interval_ms = c->profile.open_interval_ms;
     if (c->collect.when != CONF_NEVER)

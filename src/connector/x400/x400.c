@@ -146,8 +146,7 @@ static void configure(struct connector *base, bool credentials_changed)
         x400_dialogue_reset(c);
         c->source = (struct x400_source_check){.due_at = 0};
         x400_outage_cancel_connect(c);
-        c->outage.was_rejected = false;
-        x400_connector_may_call(c);
+        x400_note_event(c, X400_EV_RECONFIGURED);
     }
     x400_collect_configure(c, calls_differ(c, &known));
     x400_hosts_configure(c);

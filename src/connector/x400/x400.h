@@ -3,23 +3,23 @@
  *
  * x400.c has its row of the table of kinds, which is the only way in from outside. dispatch.c opens
  * associations while a queue holds something, and assoc.c hands the events of each association to
- * the rooms below. From the lowest up these are profile/ (what is configured), state/ (the
- * records), calling/ (when and where to call), security/ (certificates), transfer/ (messages) and
- * bind/ (who the peer is). It all runs on the event loop. */
+ * the rooms below. From the lowest up these are profile/ (what is configured), retry/ (when to
+ * try again), state/ (the records), calling/ (whether and where to call), security/ (certificates),
+ * transfer/ (messages) and bind/ (who the peer is). It all runs on the event loop. */
 #pragma once
 
 #include "connector/x400/bind/bind.h"
 
 extern const struct connector_kind x400_kind;
 
-/* Connects to one of the connector's addresses; failures are reported to
- * x400_connector_failed(). */
-void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, bool urgent);
-/* Starts the TCP connection to a->peer, from the connector's source address. */
+/* Connects to the address of a struct x400_attempt. Failures go to x400_connector_failed(). */
+void x400_assoc_call(struct x400_connector *c, unsigned address, bool urgent);
+/* Starts the TCP connection to the address a->host_at, from the connector's source address. The
+ * peer must have at least one address. */
 int x400_assoc_connect(struct x400_assoc *a, struct x400_connector *c, uint32_t timeout_ms);
 /* Turns an extra attempt whose TCP connection is established into an association, and binds. */
 void x400_assoc_adopt(struct x400_assoc *a, struct x400_connector *c);
-/* Call this before each regular attempt. Extra attempts follow if it hangs or fails. */
+/* Call this when a regular attempt has begun. Extra attempts follow if it hangs or fails. */
 void x400_extra_attempts_begin(struct x400_connector *c);
 /* Abandons any extra attempt that has not bound yet. */
 void x400_extra_attempts_give_way(struct x400_connector *c);

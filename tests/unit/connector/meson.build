@@ -6,6 +6,9 @@ test('identify', executable('test_identify', 'test_identify.c',
 test('guard', executable('test_guard', 'test_guard.c',
     dependencies: [dep_lib_connector, dep_cmocka]),
   suite: 'unit')
+test('retry', executable('test_retry', 'test_retry.c',
+    dependencies: [dep_lib_connector, dep_cmocka]),
+  suite: 'unit')
 
 # Two MTAs on a simulated network (pair.h), and peers that a test plays itself.
 pair_needs = [dep_lib_connector, dep_memory_store]

@@ -67,35 +67,21 @@ void x400_note_password(struct x400 *x, const struct x400_profile *p, struct sli
 }
 
 /* Gives up connection attempts without an answer: the peer may have been down when they began. */
-static bool give_up_calls(struct x400_connector *c)
+static void give_up_calls(struct x400_connector *c)
 {
-    bool any = false;
-
     LIST_FOR_SAFE(struct x400_assoc, a, &c->associations, in_connector) {
-        if (a->state != X400_CONNECTING)
-            continue;
-        x400_assoc_free(a);
-        any = true;
+        if (a->state == X400_CONNECTING)
+            x400_assoc_free(a);
     }
-    return any;
 }
 
-/* The peer has called us, so it is up, and we may be able to call it. Its first call ends every
- * wait, and another does so only after the retry timer has fired or a transfer has succeeded. The
- * calls in between only shorten the wait after a failed open, so they cannot cause a storm of
- * calls. */
+/* The peer has called us, so it is up, and we may be able to call it. */
 void x400_peer_has_called(struct x400_connector *c)
 {
-    const bool waits = x400_next_attempt(c) > x400_now(c->x);
+    const struct x400_retry_input in = x400_situation(c);
 
-    x400_connector_call_back(c);
-    if (!c->hinted && (waits || give_up_calls(c))) {
-        const int64_t planned_at = c->planned_at;
-
-        c->hinted = true;
-        x400_connector_may_call(c);
-        c->planned_at = planned_at;
-    }
+    if (x400_retry_peer_called(&c->retry, &in))
+        give_up_calls(c);
     connector_kick(&c->base);
 }
 
@@ -108,26 +94,17 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
         x400_peer_has_called(c);
         return;
     }
-    if (c->open_attempts)
+    if (c->retry.failures)
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_CONNECTOR_RECOVERED,
-                  EV_STR("connector", c->base.dn), EV_INT("attempts", c->open_attempts));
+                  EV_STR("connector", c->base.dn), EV_INT("attempts", c->retry.failures));
     /* With a retry limit, each early attempt would bring a bounce forward. */
-    if (c->open_attempts && x400_follows_mail_server(c) && !has_retry_limit)
+    if (c->retry.failures && x400_follows_mail_server(c) && !has_retry_limit)
         mta_profile_retry_failed(c->base.queue);
     if (a->is_extra) {
         give_up_calls(c);
-        c->host_at = a->host_at;
+        x400_retry_keep_address(&c->retry, a->host_at);
     }
-    x400_outage_end(c);
-    c->open_attempts = 0;
-    c->early_opens = 0;
-    c->avoided_until = 0;
-    c->host_tried = 0;
-    c->retry_at = 0;
-    c->planned_at = 0;
-    c->calls_back = 0;
-    c->call_back_at = 0;
-    c->hinted = c->hinted && c->breaks;
+    x400_note_event(c, X400_EV_OPENED);
     *c->last_error = '\0';
     x4_json_replace(&c->failure, NULL);
     if (a->initiator)

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides whether a connector may call its peer now, and sets its timer for when it next has to
- * act. It also handles a failed call: the peer's next address is tried, or else the failure is
- * logged, a retry is planned, and the failure is counted towards max-open-retries of the queued
- * messages. */
+ * act. It passes events on to ../retry/retry.h, and acts on a failed call: the peer's next address
+ * is tried, or else the failure is logged and reported to the queue. */
 #include "connector/x400/calling/calling.h"
 
 #include "base/units.h"
@@ -35,11 +34,10 @@ unsigned x400_address_count(const struct x400_profile *p)
     return n;
 }
 
-/* Several associations to one address may fail, and must not skip the following addresses. */
 void x400_prefer_next_address(struct x400_connector *c, const struct x400_assoc *a)
 {
-    if (a->initiator && a->host_at == c->host_at)
-        c->host_at++;
+    if (a->initiator)
+        x400_retry_avoid_address(&c->retry, a->host_at);
 }
 
 bool x400_has_open(const struct x400_connector *c)
@@ -49,6 +47,65 @@ bool x400_has_open(const struct x400_connector *c)
             return true;
     }
     return false;
+}
+
+struct x400_assoc *x400_find_outbound(const struct x400_connector *c, enum x400_state state)
+{
+    LIST_FOR(struct x400_assoc, a, &c->associations, in_connector) {
+        if (a->initiator && a->state == state)
+            return a;
+    }
+    return NULL;
+}
+
+/* ---- the retry schedule ---------------------------------------------------------------------- */
+
+struct x400_retry_input x400_situation(const struct x400_connector *c)
+{
+    const int64_t now = x400_now(c->x);
+    /* The search for blameless mail can be long, and matters only during a pause. */
+    const bool is_pausing = now < c->retry.pause.until;
+
+    return (struct x400_retry_input){
+        .now = now,
+        .open_interval_ms = c->profile.open_interval_ms,
+        .is_interval_set = !c->profile.opens_early,
+        .is_local_gateway = c->profile.is_local_gateway,
+        .has_open = x400_has_open(c),
+        .is_connecting = x400_find_outbound(c, X400_CONNECTING) != NULL,
+        .has_blameless_mail = is_pausing && mta_out_should_reconnect(c->x->mta, c->base.queue),
+        .addresses = x400_address_count(&c->profile),
+        .outages = c->x->outage_count,
+    };
+}
+
+void x400_note_event(struct x400_connector *c, enum x400_retry_event event)
+{
+    const struct x400_retry_input in = x400_situation(c);
+
+    x400_retry_note(&c->retry, &in, event);
+    x400_outage_follow(c);
+}
+
+struct x400_attempt x400_next_attempt(const struct x400_connector *c, enum x400_attempt_kind kind)
+{
+    const struct x400_retry_input in = x400_situation(c);
+
+    return x400_retry_next(&c->retry, &in, kind);
+}
+
+bool x400_take_attempt(struct x400_connector *c, enum x400_attempt_kind kind)
+{
+    const struct x400_retry_input in = x400_situation(c);
+    const bool is_due = x400_retry_take(&c->retry, &in, kind);
+
+    x400_outage_follow(c);
+    return is_due;
+}
+
+bool x400_is_delayed(const struct x400_connector *c)
+{
+    return x400_now(c->x) < x400_next_attempt(c, X400_REGULAR).at;
 }
 
 /* ---- when ------------------------------------------------------------------------------------ */
@@ -79,12 +136,13 @@ bool x400_may_open(struct x400_connector *c)
 /* Milliseconds until x400_dispatch() has to run again, or NO_WAKE_UP if it waits for a kick. */
 static int64_t next_wake_up(struct x400_connector *c)
 {
-    int64_t wait = x400_next_attempt(c) - x400_now(c->x);
+    const int64_t avoided_ms = x400_retry_avoided_until(&c->retry) - x400_now(c->x);
+    int64_t wait = x400_next_attempt(c, X400_REGULAR).at - x400_now(c->x);
 
     if (wait > 0)
         return wait;
     if (!connector_sendable(&c->base))
-        return c->avoided_until > x400_now(c->x) ? c->avoided_until - x400_now(c->x) : NO_WAKE_UP;
+        return avoided_ms > 0 ? avoided_ms : NO_WAKE_UP;
     if (x400_off_hours(c)) { /* at short intervals, because the system clock may be set */
         wait = x400_hours_change(c) - x400_now(c->x);
         return wait < HOURS_LOOK_MS ? wait : HOURS_LOOK_MS;
@@ -105,7 +163,7 @@ static int64_t shorter_delay(int64_t wait, int64_t left)
 /* Shortens a delay so that it ends no later than `at`, if that time is set and in the future. */
 static int64_t limit_delay(const struct x400_connector *c, int64_t at, int64_t wait)
 {
-    if (!at || at <= x400_now(c->x))
+    if (at == INT64_MAX || at <= x400_now(c->x))
         return wait;
     return shorter_delay(wait, at - x400_now(c->x));
 }
@@ -116,8 +174,8 @@ bool x400_set_wake_up(struct x400_connector *c)
     int64_t wait, collect_at;
     bool is_collection_first;
 
-    retry_wait = limit_delay(c, c->refused_until, retry_wait);
-    retry_wait = limit_delay(c, c->distress.due_at, retry_wait);
+    retry_wait = limit_delay(c, c->retry.refused_until, retry_wait);
+    retry_wait = limit_delay(c, x400_next_attempt(c, X400_DISTRESS).at, retry_wait);
     wait = shorter_delay(retry_wait, connector_pause_wait_ms(&c->base));
     wait = limit_delay(c, c->distress.stuck_at, wait);
     wait = limit_delay(c, c->probation_lapses_at, wait);
@@ -131,40 +189,6 @@ bool x400_set_wake_up(struct x400_connector *c)
 }
 
 /* ---- after a failure ------------------------------------------------------------------------- */
-
-/* After a restart or a failover the peer is called at once. But a node that keeps restarting must
- * not use up max-open-retries faster than one that keeps running, so the interval since the last
- * counted failure carries over. */
-static void inherit_interval(struct x400_connector *c, int64_t interval)
-{
-    const int64_t last_ms = c->base.queue->failed_opens.inherited_ms;
-    const int64_t left = last_ms + interval - x400_wall(c->x);
-
-    if (last_ms && left > 0 && left <= interval)
-        c->avoided_until = c->attempt_until = x400_now(c->x) + left;
-}
-
-/* Counts a failed attempt for the queued messages, unless another association is open and serves
- * them. Attempts before open-interval has passed do not count towards max-open-retries. We make
- * those as quick first retries, when the peer has called us, and when an association was lost soon
- * after it opened. Calls that are only made to collect mail do not count either. */
-static void note_failure(struct x400_connector *c, int64_t interval, const char *text)
-{
-    const int max = c->profile.max_open_retries;
-    const int64_t now = x400_now(c->x);
-
-    if (x400_has_open(c))
-        return;
-    c->open_attempts++;
-    inherit_interval(c, interval);
-    if (now < c->attempt_until || (x400_collect_is_due(c) && !connector_sendable(&c->base))) {
-        mta_queue_open_failed_early(c->x->mta, c->base.queue, max, text);
-        return;
-    }
-    c->attempt_until = now + interval;
-    c->avoided_until = c->attempt_until; /* early retries must not draw mail to a dead route */
-    mta_queue_open_failed(c->x->mta, c->base.queue, max, text);
-}
 
 /* Keeps the failure to show to operators. A removed connector is skipped because its profile is no
  * longer valid, and one with an open association because its mail still flows. */
@@ -201,7 +225,7 @@ void x400_link_has_died(const struct x400_assoc *a)
 
 bool x400_failure_is_new(const struct x400_connector *c, enum x400_cause cause)
 {
-    if (c->distress.is_extra && c->failure)
+    if (c->retry.distress.was_early && c->failure)
         return false;
     if (!c->profile.may_stay_busy || cause != X400_CAUSE_BUSY)
         return true;
@@ -217,18 +241,58 @@ static bool needs_extra_delay(const struct x400_connector *c, enum x400_cause ca
            strcasecmp(c->profile.local_name, c->profile.remote_name) > 0;
 }
 
+static enum x400_failure_effect plan_retry(struct x400_connector *c, const struct x400_assoc *a,
+                                           const struct x400_failure *failure)
+{
+    const int64_t inherited_ms = c->base.queue->failed_opens.inherited_ms;
+    const struct x400_retry_input in = x400_situation(c);
+    const struct x400_retry_failure facts = {
+        .is_extra = a && x400_is_extra_attempt(a),
+        .has_address = a != NULL,
+        .address = a ? a->host_at : 0,
+        .is_permanent = failure->permanent,
+        .is_unavailable = x400_is_unavailable(a, failure),
+        .yields_to_peer = needs_extra_delay(c, failure->cause),
+        .is_only_collecting = x400_collect_is_due(c) && !connector_sendable(&c->base),
+        .inherited_age_ms = inherited_ms ? x400_wall(c->x) - inherited_ms : -1,
+    };
+    const enum x400_failure_effect effect = x400_retry_failed(&c->retry, &in, &facts);
+
+    x400_outage_follow(c);
+    return effect;
+}
+
+static void log_failure(struct x400_connector *c, const struct x400_assoc *a,
+                        const struct x400_failure *failure, unsigned attempt)
+{
+    const struct x400_profile *p = &c->profile;
+    const char *local = a && *a->local_text ? a->local_text : "any";
+    const int limit = p->max_open_retries == MTA_OPENS_UNLIMITED ? 0 : p->max_open_retries;
+    const int64_t delay = c->retry.wait.until - x400_now(c->x);
+    json_t *refusal = failure->mismatch ? x400_failure_json(failure, p) : NULL;
+    /* A partner that does not know our source address reports a wrong name or password. */
+    const char *cause = x4_json_text(refusal, "fix") ? x4_json_text(refusal, "summary") : NULL;
+
+    c->busy_told_until =
+        failure->cause == X400_CAUSE_BUSY ? x400_now(c->x) + BUSY_LOG_INTERVAL_MS : 0;
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->base.dn),
+              EV_STR("peer", a ? a->peer_text : "-"), EV_STR("local", local),
+              EV_INT("attempt", attempt), EV_INT("limit", limit), EV_STR("detail", failure->text),
+              EV_STR("likely-cause", cause));
+    json_decref(refusal);
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_RETRY, EV_STR("connector", c->base.dn),
+              EV_INT("seconds", delay / SECOND_MS), EV_INT("attempt", attempt + 1),
+              EV_INT("limit", limit));
+}
+
 void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
                            struct x400_failure failure)
 {
     const char *text = failure.text;
-    const char *peer = a ? a->peer_text : "-";
-    const char *local = a && *a->local_text ? a->local_text : "any";
     const struct x400_profile *p = &c->profile;
-    unsigned count = x400_address_count(p);
-    const unsigned attempt = c->open_attempts + 1;
-    const int limit = p->max_open_retries == MTA_OPENS_UNLIMITED ? 0 : p->max_open_retries;
+    const unsigned attempt = c->retry.failures + 1;
     struct x400_source_mismatch mismatch;
-    int64_t delay;
+    enum x400_failure_effect effect;
 
     if (a && !c->base.removed &&
         x400_find_source_mismatch(c->x, p, &a->source.address, &a->peer, &mismatch))
@@ -236,41 +300,22 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     if (a && !a->tcp_link.tls && !a->tcp_link.received)
         failure = x400_failure_unanswered(failure);
     failure.is_tls_mismatch = a && link_has_tls_mismatch(&a->tcp_link);
-    x400_outage_note_failure(c, a, &failure);
-    if (a && x400_is_extra_attempt(a))
+    effect = plan_retry(c, a, &failure);
+    if (effect == X400_IGNORED)
         return;
-    snprintf(c->last_error, sizeof(c->last_error), "%s: %s", peer, text ? text : "-");
-    if (a)
-        x400_prefer_next_address(c, a);
-    c->host_tried++;
-    if (c->host_tried < count) { /* try the other addresses first */
+    snprintf(c->last_error, sizeof(c->last_error), "%s: %s", a ? a->peer_text : "-",
+             text ? text : "-");
+    if (effect == X400_NEXT_ADDRESS) {
         connector_kick(&c->base);
         return;
     }
-    c->host_tried = 0;
-    delay = x400_retry_delay(c, failure.permanent);
-    if (needs_extra_delay(c, failure.cause))
-        delay += SECOND_MS;
-    c->retry_at = x400_now(c->x) + delay;
-    if (failure.permanent && c->distress.due_at)
-        c->distress.not_before = x400_now(c->x) + X400_DISTRESS_RESTRAINT_MS;
-    if (x400_failure_is_new(c, failure.cause)) {
-        json_t *refusal = failure.mismatch ? x400_failure_json(&failure, p) : NULL;
-        /* A partner that does not know our source address reports a wrong name or password. */
-        const char *cause = x4_json_text(refusal, "fix") ? x4_json_text(refusal, "summary") : NULL;
-
-        c->busy_told_until =
-            failure.cause == X400_CAUSE_BUSY ? x400_now(c->x) + BUSY_LOG_INTERVAL_MS : 0;
-        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->base.dn),
-                  EV_STR("peer", peer), EV_STR("local", local), EV_INT("attempt", attempt),
-                  EV_INT("limit", limit), EV_STR("detail", text), EV_STR("likely-cause", cause));
-        json_decref(refusal);
-        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_RETRY, EV_STR("connector", c->base.dn),
-                  EV_INT("seconds", delay / SECOND_MS), EV_INT("attempt", attempt + 1),
-                  EV_INT("limit", limit));
-    }
+    if (x400_failure_is_new(c, failure.cause))
+        log_failure(c, a, &failure, attempt);
     keep_failure(c, &failure);
-    note_failure(c, x400_open_interval(c, failure.permanent), text);
+    if (effect == X400_COUNTED)
+        mta_queue_open_failed(c->x->mta, c->base.queue, p->max_open_retries, text);
+    else if (effect == X400_UNCOUNTED)
+        mta_queue_open_failed_early(c->x->mta, c->base.queue, p->max_open_retries, text);
     x400_collect_not_opened(c, &failure);
     x400_hosts_refresh(c, X400_HOSTS_FRESH_MS);
     x400_set_wake_up(c);

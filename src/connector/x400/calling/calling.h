@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides when a connector may connect to its peer, and between which addresses. This covers the
- * schedule, retry delays, resolution of the peer's host names, the source address, and connections
- * made only to collect mail. The module also handles failed attempts, and computes for the guard
- * how many inbound connections to expect from an address. It opens no connections itself:
- * ../dispatch.c consults it before each attempt, and the neighbouring modules report the outcome of
- * connections and transfers. All code runs on the event loop. Read attempts.c first.
+ * schedule, resolution of the peer's host names, the source address, and connections made only to
+ * collect mail. The module also handles failed attempts, passes events on to ../retry/retry.h, and
+ * computes for the guard how many inbound connections to expect from an address. It opens no
+ * connections itself: ../dispatch.c consults it before each attempt, and the neighbouring modules
+ * report the outcome of connections and transfers. All code runs on the event loop. Read attempts.c
+ * first.
  *
  * Times are monotonic unless noted otherwise; INT64_MAX means never. */
 #pragma once
@@ -26,12 +27,19 @@ bool x400_has_open(const struct x400_connector *c);
  * if n is out of range. */
 unsigned x400_address_count(const struct x400_profile *p);
 const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
+/* Returns the connector's first outbound association in this state, or NULL. */
+struct x400_assoc *x400_find_outbound(const struct x400_connector *c, enum x400_state state);
+/* Describes the connector's situation for the functions of ../retry/retry.h. */
+struct x400_retry_input x400_situation(const struct x400_connector *c);
+/* These call x400_retry_note(), x400_retry_next() and x400_retry_take() for the connector. */
+void x400_note_event(struct x400_connector *c, enum x400_retry_event event);
+struct x400_attempt x400_next_attempt(const struct x400_connector *c, enum x400_attempt_kind kind);
+bool x400_take_attempt(struct x400_connector *c, enum x400_attempt_kind kind);
+/* Returns true if the time of the next regular attempt has not come yet. */
+bool x400_is_delayed(const struct x400_connector *c);
 /* Sets the connector's timer, replacing a pending connector_kick(). Returns false if there is
  * nothing to wait for, except the next collection or a planned pause. */
 bool x400_set_wake_up(struct x400_connector *c);
-/* The minimum interval between connection attempts for a distress message, in cases where the peer
- * might block a client that keeps retrying. */
-enum { X400_DISTRESS_RESTRAINT_MS = 30000 };
 /* Returns true if a failed attempt should be logged. A busy AFTN or SWIM gateway, whose other side
  * is down, is retried until it accepts, and is logged only every ten minutes.
  * Extra attempts for a distress message are not logged. */
@@ -72,30 +80,6 @@ bool x400_needs_idle_test(const struct x400_connector *c);
 int64_t x400_idle_test_end(const struct x400_assoc *a);
 /* Ends the probation if this association has passed that test. */
 void x400_association_has_lasted(const struct x400_assoc *a);
-
-/* ---- backoff.c ------------------------------------------------------------------------------- */
-
-/* The time between the failed attempts that count towards max-open-retries. It is longer if the
- * failure is permanent (struct x400_failure). */
-int64_t x400_open_interval(const struct x400_connector *c, bool permanent);
-/* The time from an attempt that has just failed to the next one. */
-int64_t x400_retry_delay(struct x400_connector *c, bool permanent);
-/* Delays the next attempt, because an association was lost during a transfer. */
-void x400_connector_broke(struct x400_connector *c);
-/* Delays the next attempt, because an association was lost before any transfer. No message can be
- * the cause, so all messages wait for the whole delay. */
-void x400_connector_hung_up(struct x400_connector *c);
-/* Resets the retry delay to its minimum after a message has been sent. */
-void x400_connector_got_through(struct x400_connector *c);
-/* Returns the end of the delay that follows a lost association, which may be in the past. */
-int64_t x400_break_delay_end(const struct x400_connector *c);
-/* Returns the earliest time for opening the next association, which may be in the past. */
-int64_t x400_next_attempt(const struct x400_connector *c);
-/* Allows the next attempt at once. */
-void x400_connector_may_call(struct x400_connector *c);
-/* Called when the peer has connected to us. Brings a pending retry forward, within the rate limit
- * for such early attempts. */
-void x400_connector_call_back(struct x400_connector *c);
 
 /* ---- remote_hosts.c -------------------------------------------------------------------------- */
 

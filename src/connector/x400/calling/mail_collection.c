@@ -43,7 +43,7 @@ int x400_collect_now(struct connector *base)
     if (!x400_may_open(c))
         return X4_ESTATE;
     c->collect.commanded = true;
-    x400_connector_may_call(c);
+    x400_note_event(c, X400_EV_TRY_NOW);
     connector_kick(base);
     return X4_OK;
 }
@@ -122,7 +122,7 @@ static int64_t first_allowed(const struct x400_connector *c, int64_t wall)
 int64_t x400_collect_next_ms(struct x400_connector *c)
 {
     const int64_t wall = x400_wall(c->x);
-    const int64_t retry = wall + x400_next_attempt(c) - x400_now(c->x);
+    const int64_t retry = wall + x400_next_attempt(c, X400_REGULAR).at - x400_now(c->x);
     const int64_t after_interval = earlier(wall + interval_left(c), times_change(c));
 
     if (c->collect.when == CONF_NEVER || c->collect.with || !c->profile.enabled ||
@@ -198,9 +198,9 @@ void x400_collect_lost(struct x400_assoc *a, const char *why)
         return;
     }
     if (a->received > c->collect.before)
-        c->breaks = 0;
+        x400_note_event(c, X400_EV_PROGRESS);
     fail(c, json_sprintf("the association was interrupted: %s", why ? why : "-"));
-    x400_connector_broke(c);
+    x400_note_event(c, X400_EV_BROKE);
 }
 
 /* ---- the turn -------------------------------------------------------------------------------- */
@@ -265,7 +265,7 @@ void x400_collect_turn_is_back(struct x400_assoc *a)
         return;
     }
     if (c->collect.failure)
-        c->breaks = 0;
+        x400_note_event(c, X400_EV_PROGRESS);
     complete(c, a->received - c->collect.before);
     x400_kick_limited(a->x);
     /* The association is released now, because frequent collections would keep it from ever being

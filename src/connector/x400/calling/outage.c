@@ -1,14 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracks the outage of a peer; see outage.h. */
+/* Keeps the timer and the pending connection of extra attempts; see outage.h. */
 #include "connector/x400/calling/calling.h"
 
-#include "base/retry.h"
-
 #include <stdlib.h>
-
-/* One attempt a second for each of many peers would slow down the mail to the healthy ones. The
- * longer delay still finds a peer within 3 s, even if an attempt gives way to a regular one. */
-enum { MANY_OUTAGES = 100, MANY_OUTAGES_DELAY_MS = 2400 };
 
 void x400_outage_check(struct x400_connector *c)
 {
@@ -19,33 +13,24 @@ void x400_outage_check(struct x400_connector *c)
     c->recovery.calls_due = 1;
 }
 
-void x400_outage_set_timer(struct x400_connector *c, int64_t delay_ms)
+void x400_outage_follow(struct x400_connector *c)
 {
-    c->outage.is_planned = delay_ms >= 0;
-    c->x->io->ops->timer_set(c->outage.timer, delay_ms);
-}
+    const int64_t at = c->retry.outage.next_at;
+    int64_t delay_ms = -1;
 
-/* The addresses are tried in turn, and share the delay, because any of them may return. */
-void x400_outage_plan(struct x400_connector *c)
-{
-    const unsigned addresses = x400_address_count(&c->profile);
-    int64_t delay_ms = retry_delay_ms(x400_now(c->x) - c->outage.since, INT64_MAX);
-
-    if (c->outage.is_planned)
+    if (!c->retry.outage.is_tracked)
+        x400_outage_end(c);
+    if (!c->extra.timer || c->extra.timer_at == at)
         return;
-    if (addresses > 1)
-        delay_ms /= addresses;
-    else if (c->x->outage_count > MANY_OUTAGES && delay_ms < MANY_OUTAGES_DELAY_MS)
-        delay_ms = MANY_OUTAGES_DELAY_MS;
-    if (delay_ms < X400_EXTRA_GAP_MS)
-        delay_ms = X400_EXTRA_GAP_MS;
-    x400_outage_set_timer(c, delay_ms);
+    if (at)
+        delay_ms = at > x400_now(c->x) ? at - x400_now(c->x) : 0;
+    c->extra.timer_at = at;
+    c->x->io->ops->timer_set(c->extra.timer, delay_ms);
 }
 
-/* Returns true if the peer is unreachable or is shutting down, and has no reason to count the
- * attempt as a failed login. That excludes a peer that hangs up after reading our bind. It also
- * excludes a frozen peer, which would later find all our abandoned connections. */
-static bool is_unavailable(const struct x400_assoc *a, const struct x400_failure *failure)
+/* This excludes a peer that hangs up after reading our bind. It also excludes a frozen peer, which
+ * would later find all our abandoned connections. */
+bool x400_is_unavailable(const struct x400_assoc *a, const struct x400_failure *failure)
 {
     switch (failure->cause) {
     case X400_CAUSE_NO_ADDRESS:
@@ -59,48 +44,21 @@ static bool is_unavailable(const struct x400_assoc *a, const struct x400_failure
     }
 }
 
-void x400_outage_note_failure(struct x400_connector *c, const struct x400_assoc *a,
-                              const struct x400_failure *failure)
-{
-    if (!c->outage.timer)
-        return;
-    if (x400_has_open(c)) { /* The peer has refused only a further association. */
-        x400_outage_end(c);
-        return;
-    }
-    if (failure->permanent)
-        c->outage.was_rejected = true;
-    if (a && a->is_extra) /* The timer was set for a second attempt, which is not needed. */
-        c->outage.is_planned = false;
-    if (is_unavailable(a, failure))
-        x400_outage_plan(c);
-    else
-        x400_outage_set_timer(c, -1);
-}
-
-/* This happens once in an outage, because some name servers give a new answer each time. */
-void x400_outage_note_new_address(struct x400_connector *c)
-{
-    if (!c->outage.is_planned || c->outage.has_new_address)
-        return;
-    c->outage.has_new_address = true;
-    x400_outage_set_timer(c, X400_EXTRA_GAP_MS);
-}
-
 void x400_outage_cancel_connect(struct x400_connector *c)
 {
-    if (!c->outage.connecting)
+    if (!c->extra.connecting)
         return;
-    link_free(&c->outage.connecting->tcp_link);
-    free(c->outage.connecting);
-    c->outage.connecting = NULL;
+    link_free(&c->extra.connecting->tcp_link);
+    free(c->extra.connecting);
+    c->extra.connecting = NULL;
 }
 
 void x400_outage_end(struct x400_connector *c)
 {
+    if (!c->extra.timer)
+        return;
     x400_outage_cancel_connect(c);
-    if (c->outage.timer)
-        c->x->outage_count--;
-    c->x->io->ops->timer_free(&c->outage.timer);
-    c->outage = (struct x400_outage){.timer = NULL};
+    c->x->outage_count--;
+    c->x->io->ops->timer_free(&c->extra.timer);
+    c->extra.timer_at = 0;
 }

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracks the outage of a peer, and times the extra connection attempts that detect its end.
- * ../extra_attempts.c makes these attempts, and explains how they differ from regular ones. */
+/* Keeps the timer and the pending connection of the extra attempts that detect the end of an
+ * outage. ../extra_attempts.c makes these attempts, and explains how they differ from regular
+ * ones. */
 #pragma once
 
 #include "connector/x400/state/state.h"
-
-/* The least time that an extra attempt gets before another attempt replaces it. */
-enum { X400_EXTRA_GAP_MS = 500 };
 
 /* Returns true for an extra attempt whose bind has not been answered yet. */
 static inline bool x400_is_extra_attempt(const struct x400_assoc *a)
@@ -24,15 +22,12 @@ static inline bool x400_follows_mail_server(const struct x400_connector *c)
 
 /* Replaces the idle outbound associations by a new one, to learn whether the peer is available. */
 void x400_outage_check(struct x400_connector *c);
-/* A negative delay stops the timer. */
-void x400_outage_set_timer(struct x400_connector *c, int64_t delay_ms);
-/* Sets the timer for the next extra attempt, unless it is running. */
-void x400_outage_plan(struct x400_connector *c);
-/* Decides whether extra attempts follow this failure. a may be NULL. */
-void x400_outage_note_failure(struct x400_connector *c, const struct x400_assoc *a,
-                              const struct x400_failure *failure);
-/* Brings the next extra attempt forward, because the peer may have moved. */
-void x400_outage_note_new_address(struct x400_connector *c);
+/* Sets the timer for the extra attempt that c->retry has planned, or ends the outage. */
+void x400_outage_follow(struct x400_connector *c);
+/* Returns true if the peer is unreachable or is shutting down, and has no reason to count the
+ * attempt as a failed login. a may be NULL. */
+bool x400_is_unavailable(const struct x400_assoc *a, const struct x400_failure *failure);
 /* Abandons the extra attempt that is waiting for its TCP connection, if there is one. */
 void x400_outage_cancel_connect(struct x400_connector *c);
+/* Frees the timer and that connection. */
 void x400_outage_end(struct x400_connector *c);

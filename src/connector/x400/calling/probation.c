@@ -46,7 +46,7 @@ static void lapse_if_due(struct x400_connector *c)
     } else if (x400_now(c->x) >= c->probation_lapses_at) {
         c->probation_lapses_at = 0;
         mta_flow_end_probation(c->x->mta, outbound_flow(c));
-        x400_connector_got_through(c);
+        x400_note_event(c, X400_EV_PROBATION_LAPSED);
     }
 }
 
@@ -140,7 +140,7 @@ void x400_idle_association_lost(const struct x400_assoc *a, bool is_orderly, con
     if (!x400_is_on_probation(c))
         return;
     mta_flow_failed(c->x->mta, outbound_flow(c), MTA_STAGE_TRANSFER, why);
-    x400_connector_broke(c);
+    x400_note_event(c, X400_EV_BROKE);
 }
 
 /* ---- staying connected ----------------------------------------------------------------------- */

@@ -121,12 +121,12 @@ bool x400_lacks_public_source(struct x400_connector *c)
  * not wait for its retry interval. */
 static void retry_if_address_arrived(struct x400_connector *c)
 {
-    const bool awaits_retry = c->failure && x400_now(c->x) < x400_next_attempt(c);
+    const bool awaits_retry = c->failure && x400_is_delayed(c);
 
     if (!awaits_retry || !c->lacked_public_source || x400_lacks_public_source(c))
         return;
     c->lacked_public_source = false;
-    x400_connector_may_call(c);
+    x400_note_event(c, X400_EV_TRY_NOW);
     connector_kick(&c->base);
 }
 

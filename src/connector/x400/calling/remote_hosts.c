@@ -124,9 +124,9 @@ static void take_answer(struct x400_connector *c, struct x400_host *h, const str
                         unsigned count)
 {
     if (h->found_count == 0)
-        c->retry_at = 0; /* there was no address to call until now */
+        x400_note_event(c, X400_EV_FIRST_ADDRESS);
     else if (count && !has_address(h, &addrs[0]))
-        x400_outage_note_new_address(c);
+        x400_note_event(c, X400_EV_OTHER_ADDRESS);
     h->unanswered = 0;
     h->error = X4_OK;
     note_time(c, h);

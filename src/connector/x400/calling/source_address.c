@@ -125,7 +125,7 @@ void x400_follow_address(struct x400_connector *c)
             r->address_until = x400_now(c->x) + patience_for_address(c);
     } else if (r->address_until) {
         r->address_until = 0;
-        x400_connector_may_call(c);
+        x400_note_event(c, X400_EV_TRY_NOW);
     }
 }
 

@@ -74,7 +74,7 @@ void x400_trust_renewed(void *state, bool gradually)
     LIST_FOR(struct x400_connector, c, &x->connectors, link) {
         if (c->base.removed || !c->failure || !conf_value(c->profile.stack, "certificate"))
             continue;
-        x400_connector_may_call(c);
+        x400_note_event(c, X400_EV_TRY_NOW);
         connector_kick(&c->base);
     }
 }

@@ -1,28 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts of a connector's state that concern attempts outside the regular schedule. */
+/* The parts of a connector's state that carry out extra attempts and watch distress messages.
+ * ../retry/retry.h decides when attempts are made. */
 #pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Kept from the first connection attempt until one succeeds: calling/outage.h. */
-struct x400_outage {
-    struct io_timer *timer;        /* for the next extra attempt; NULL if no outage is tracked */
-    bool is_planned;               /* The timer is running. */
-    int64_t since;                 /* monotonic */
-    bool was_rejected;             /* The peer has rejected a bind for a permanent reason. */
-    bool has_new_address;          /* A host name has resolved to another address. */
-    unsigned host_at;              /* the address for the next extra attempt */
+/* Kept for as long as an outage is tracked: calling/outage.h. */
+struct x400_extra_attempts {
+    struct io_timer *timer;
+    int64_t timer_at;              /* the time for which it is set; 0: it is stopped */
     struct x400_assoc *connecting; /* an extra attempt that waits for TCP, and is in no list yet */
 };
 
-/* The calls that are made for a distress message, whatever the retry timers say: dispatch.c. */
+/* The distress messages that wait for a confirmation: stuck_distress.c. */
 struct x400_distress {
-    int64_t due_at;             /* of the next one; 0: no such message waits */
-    int64_t not_before;         /* keeps them apart, also if the message is taken and comes back */
-    bool is_extra;              /* The last call came before the retry that was planned. */
     unsigned addresses_skipped; /* unresponsive addresses given up early for the queued messages */
-    /* For stuck_distress.c: */
     int64_t timed_item;
     int64_t timed_since, wait_ms;
     int64_t stuck_at;     /* when that item counts as stuck; 0: none is timed */

@@ -13,6 +13,7 @@
 #include "connector/common/schedule.h"
 #include "connector/x400/profile/identify.h"
 #include "connector/x400/profile/open_failure.h"
+#include "connector/x400/retry/retry.h"
 #include "connector/x400/state/first_transfer.h"
 #include "connector/x400/state/recovery.h"
 #include "connector/x400/state/retries.h"
@@ -22,7 +23,6 @@
 enum {
     X400_AHEAD = STACK_OUTPUT_HIGH, /* maximum that is read from the store at once */
     X400_CONGESTION_POLL_MS = 20,   /* polling interval while a receiver waits for the disk */
-    X400_EARLY_OPENS = 8,
     X400_SOURCES_MAX = 2 * CONNECTOR_STACK_ADDRESSES,
     X400_LONG_TRANSFER_MS = 3 * 1000,    /* after so long, what waits gets another association */
     X400_RATE_WINDOW_MS = 5 * 60 * 1000, /* period over which a peer's rate is measured */
@@ -115,34 +115,18 @@ struct x400_connector {
     struct x400_profile profile;
     struct list associations;
     struct schedule_cache times;
-    int64_t retry_at;       /* 0: may open now */
-    unsigned open_attempts; /* consecutive failures */
-    int64_t attempt_until;  /* a failure before this time does not count for the messages */
-    unsigned breaks;        /* associations lost during a transfer since the last successful one */
-    int64_t backoff_until;  /* until then, no association is opened after such a loss */
-    int64_t brief_until;    /* the same, for messages that have caused no such loss */
-    unsigned early_opens;   /* retries before open-interval since the last success */
-    int64_t avoided_until;  /* until then, routing prefers others after a failed open */
-    int64_t round_trip_ms;  /* round trip to the peer, measured when connecting */
-    unsigned host_at;       /* next address to call: index over all hosts' addresses */
-    unsigned host_tried;    /* addresses tried in this attempt */
-    struct list lookups;    /* names being looked up: remote_hosts.c */
-    int64_t names_at;       /* when the next one is to be looked up */
-    bool hinted;            /* an early attempt was made because the peer connected to us */
-    unsigned calls_back;    /* such attempts since the last success */
-    int64_t call_back_at;   /* the earliest time for the next of them */
-    int64_t planned_at;     /* what retry_at was before such an attempt came in between, or 0 */
-    bool limited;           /* waits for the server to be below max-associations (event 20019) */
+    struct x400_retry retry;
+    int64_t round_trip_ms; /* round trip to the peer, measured when connecting */
+    struct list lookups;   /* names being looked up: remote_hosts.c */
+    int64_t names_at;      /* when the next one is to be looked up */
+    bool limited;          /* waits for the server to be below max-associations (event 20019) */
     char last_error[CONNECTOR_TEXT];
-    json_t *failure;         /* of the last attempt; NULL: one has succeeded since */
-    int64_t failing_since;   /* wall */
-    int64_t busy_told_until; /* see x400_failure_is_new() */
-    int64_t called_at;
-    int64_t
-        refused_until; /* So long an item that keeps its place after a refusal is not offered. */
+    json_t *failure;             /* of the last attempt; NULL: one has succeeded since */
+    int64_t failing_since;       /* wall */
+    int64_t busy_told_until;     /* see x400_failure_is_new() */
     int64_t probation_lapses_at; /* 0: the connector is not on probation */
     struct x400_busy_log busy_log;
-    struct x400_outage outage;
+    struct x400_extra_attempts extra;
     struct x400_distress distress;
     struct x400_collection collect;
     struct x400_fallback fallback;
@@ -180,7 +164,7 @@ struct x400_assoc {
     enum x400_state state;
     struct io_addr peer;
     struct x400_source source; /* initiator */
-    unsigned host_at;          /* initiator: the connector's host_at when it connected */
+    unsigned host_at;          /* initiator: the address of its struct x400_attempt */
     char peer_text[IO_ADDR_TEXT], local_text[IO_ADDR_TEXT];
     enum stack_mode mode;
     bool two_way;

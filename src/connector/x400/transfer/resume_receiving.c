@@ -225,7 +225,7 @@ void x400_reception_lost(struct x400_assoc *a)
     b->recover = true;
     c->recovery.calls_due++;
     if (a->resuming.resumed && a->resuming.advanced)
-        c->breaks = 0;
+        x400_note_event(c, X400_EV_PROGRESS);
     else
-        x400_connector_broke(c);
+        x400_note_event(c, X400_EV_BROKE);
 }

@@ -292,9 +292,9 @@ bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, con
     if (!hold(a, b, text))
         return false;
     if (a->resuming.resumed)
-        c->breaks = 0;
+        x400_note_event(c, X400_EV_PROGRESS);
     else
-        x400_connector_broke(c); /* the peer may need a moment to restart */
+        x400_note_event(c, X400_EV_BROKE); /* the peer may need a moment to restart */
     c->recovery.calls_due += a->initiator;
     return true;
 }

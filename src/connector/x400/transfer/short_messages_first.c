@@ -83,7 +83,7 @@ static bool must_wait_in_order(const struct x400_connector *c, const struct mta_
         return true;
     if (!q->lanes && could_overtake_a_transfer(c, item))
         return true;
-    if (item->retries_in_place && x400_now(c->x) < c->refused_until)
+    if (item->retries_in_place && x400_now(c->x) < c->retry.refused_until)
         return true;
     return mta_diversion_holds_back(c->x->mta, item);
 }

@@ -12,9 +12,7 @@
 
 static void tell_connector(struct x400_connector *c)
 {
-    /* A delay without a failed attempt means that the peer only refused a further association. */
-    if (!c->open_attempts && !x400_has_open(c))
-        c->retry_at = 0;
+    x400_note_event(c, X400_EV_ENDED);
     connector_kick(&c->base); /* opens another one if messages remain */
 }
 
@@ -60,7 +58,7 @@ void x400_assoc_free(struct x400_assoc *a)
     if (a->claim) {
         *a->claim = NULL;
         /* Without a delay, a peer that hangs up at once would be called again and again. */
-        x400_connector_hung_up(c);
+        x400_note_event(c, X400_EV_HUNG_UP);
     }
     if (!c && a->tcp_link.observer)
         offer_to_traces(a);

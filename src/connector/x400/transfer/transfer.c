@@ -84,7 +84,7 @@ static void begin_transfer(struct x400_assoc *a, bool in_turn)
     int error;
 
     if (mta_out_item(a->out)->is_distress)
-        a->connector->distress.due_at = 0;
+        x400_note_event(a->connector, X400_EV_DISTRESS_GONE);
     x400_overtaking_begin(a, in_turn);
     mta_out_watch(a->out, fetched, a);
     a->link_test_until = needs_link_test(a) ? x400_now(a->x) + LINK_TEST_MS : 0;
@@ -254,10 +254,9 @@ void x400_send_done(struct x400_assoc *a)
         link_no_separate_ack(&a->tcp_link);
     a->sent++;
     a->connector->base.sent++;
-    x400_connector_got_through(a->connector);
+    x400_note_event(a->connector, X400_EV_CONFIRMED);
     if (a->connector->base.queue->open_retry) /* The transfer has ended a probation. */
         connector_kick(&a->connector->base);
-    a->connector->hinted = false;
     x400_send_next(a);
 }
 
@@ -280,7 +279,7 @@ void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
     x400_overtaking_end(a, false);
     if (!x400_resume_failed(a, f)) {
         if (failed.keeps_place)
-            a->connector->refused_until = x400_now(a->x) + SECOND_MS;
+            x400_note_event(a->connector, X400_EV_REFUSED);
         if (f->completed)
             mta_out_sent(&a->out);
         else
@@ -389,7 +388,7 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
         x400_outage_check(c);
     /* Otherwise the others go on; a peer that wants none refuses the bind. */
     if (!is_unproven && (failed.broke || failed.keeps_place))
-        x400_connector_broke(c);
+        x400_note_event(c, X400_EV_BROKE);
     mta_out_failed(&a->out, &failed);
 }
 
