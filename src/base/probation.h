@@ -18,6 +18,8 @@ enum {
     /* If no transfer has broken for this long, the messages that failed are no longer queued, and
      * only new mail can test the link. */
     PROBATION_LAPSE_MS = 30 * 60 * 1000,
+    /* The repetitions of a failure that are logged before base/throttle.h limits them. */
+    PROBATION_LINES_LOGGED = 9,
 };
 
 struct probation {

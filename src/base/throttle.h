@@ -3,8 +3,6 @@
  * in each period. */
 #pragma once
 
-#include "base/units.h"
-
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -19,15 +17,32 @@ static inline int64_t throttle_count(int64_t next_ms, int64_t now_ms, int period
     return (next_ms > earliest_ms ? next_ms : earliest_ms) + period_ms;
 }
 
-/* The limit for an event that can recur every second for days: the first nine are logged, and then
- * one every ten minutes. *next_ms must be INT64_MIN at first, because 0 is a recent time if the
- * host has just booted. */
-static inline bool throttle_may_log(int64_t *next_ms, int64_t now_ms)
-{
-    enum { BURST = 8, PERIOD_MS = 10 * MINUTE_MS };
+/* The limit on a log line that may be repeated for a long time. It is all zero at first, and
+ * clearing it starts a new burst. */
+struct throttle_log {
+    int64_t next_ms;
+    bool has_logged;
+};
 
-    if (*next_ms > now_ms)
+/* The usual period for a fault that can recur every second for days. */
+enum { THROTTLE_LOG_PERIOD_MS = 10 * 60 * 1000 };
+
+static inline bool throttle_is_muted(const struct throttle_log *log, int64_t now_ms)
+{
+    return log->next_ms > now_ms;
+}
+
+/* Counts a line, and returns true if it may be logged: `lines` at once, and after that one in each
+ * period. now_ms is monotonic. */
+static inline bool throttle_may_log(struct throttle_log *log, int64_t now_ms, int lines,
+                                    int period_ms)
+{
+    /* A time of 0 would shorten the first burst on a host that has just booted. */
+    const int64_t next_ms = log->has_logged ? log->next_ms : INT64_MIN;
+
+    if (throttle_is_muted(log, now_ms))
         return false;
-    *next_ms = throttle_count(*next_ms, now_ms, PERIOD_MS, BURST);
+    log->next_ms = throttle_count(next_ms, now_ms, period_ms, lines - 1);
+    log->has_logged = true;
     return true;
 }

@@ -12,7 +12,13 @@ BY_TEST = {
         'new mail passes an ordered backlog': [
             ('src/mta/send/suspect_items.c', ' || mta_queue_keeps_order(mta, q))', ')')],
         'a probation makes a distress message a suspect': [
-            ('src/mta/send/outbound.c', 'f->broke && !mta_is_unproven_distress(item)', 'f->broke')],
+            ('src/mta/send/outbound.c', 'f->broke && !f->blameless', 'f->broke')],
+    },
+    'retry': {
+        'an attempt during the wait postpones the regular one': [
+            ('src/connector/x400/retry/retry.c', 'if (!wait->continues || ', 'if (true || ')],
+        'a peer that has rejected us gets extra attempts': [
+            ('src/connector/x400/retry/retry.c', ' || r->outage.was_rejected)', ')')],
     },
     'ipm-convert': {
         'a conversion by a guess counts as lossless': [

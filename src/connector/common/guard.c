@@ -2,6 +2,7 @@
 #include "connector/common/guard.h"
 
 #include "base/limits.h"
+#include "base/throttle.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,7 +44,7 @@ struct guard {
     struct list unused; /* sources without connections */
     unsigned source_count;
     struct guard_source *admitted; /* between guard_call() and guard_take() */
-    int64_t tell_from; /* each event adds TELL_EACH_MS, up to TELL_BURST events ahead of now */
+    struct throttle_log told;
     struct guard_counters counters;
 };
 
@@ -343,14 +344,10 @@ void guard_forgive(struct guard *g)
 
 bool guard_may_tell(struct guard *g, int64_t now)
 {
-    if (g->tell_from < now)
-        g->tell_from = now;
-    if (g->tell_from - now >= (int64_t)TELL_BURST * TELL_EACH_MS) {
-        g->counters.untold++;
-        return false;
-    }
-    g->tell_from += TELL_EACH_MS;
-    return true;
+    if (throttle_may_log(&g->told, now, TELL_BURST, TELL_EACH_MS))
+        return true;
+    g->counters.untold++;
+    return false;
 }
 
 void guard_count(const struct guard *g, int64_t now, struct guard_counters *out)

@@ -7,7 +7,7 @@
  *
  * The kind reads its attributes from c->object with conf_str() and similar functions
  * (conf/schema/schema.h). It describes the next hop in a struct mta_peer (mta/convert/convert.h),
- * and a failed transfer in a struct mta_failed (mta/queue/queue.h).
+ * and a failed transfer in a struct mta_failed (mta/queue/failure.h).
  *
  * If sending fails regardless of the message, mail must remain queued and the operator be alerted:
  *  - Return the item with MTA_FAIL_ABANDON and a text. Unless the connector has been removed, also

@@ -4,7 +4,6 @@
 
 #include "base/error.h"
 #include "connector/common/traces.h"
-#include "mta/send/failed_transfers.h"
 
 #include <stdlib.h>
 
@@ -156,11 +155,10 @@ bool x400_assoc_incoming(void *state, struct connector_stack *s, struct io_conn 
 int x400_assoc_connect(struct x400_assoc *a, struct x400_connector *c, uint32_t timeout_ms)
 {
     const struct x400_profile *p = &c->profile;
-    struct io_connect_params params = {.remote =
-                                           *x400_address_at(p, a->host_at % x400_address_count(p)),
-                                       .timeout_ms = timeout_ms};
+    const struct io_addr *remote = x400_address_at(p, a->host_at % x400_address_count(p));
+    struct io_connect_params params = {.remote = *remote, .timeout_ms = timeout_ms};
 
-    a->peer = params.remote;
+    a->peer = *remote;
     a->initiator = true;
     a->state = X400_CONNECTING;
     io_addr_print(&a->peer, true, a->peer_text);
@@ -346,7 +344,7 @@ static void note_release_in_flow(struct x400_assoc *a)
 
 static bool carries_unlogged_retry(const struct x400_assoc *a)
 {
-    return a->out && mta_is_unlogged_retry(a->x->mta, mta_out_item(a->out));
+    return a->out && x400_is_unlogged_retry(a->connector, mta_out_item(a->out));
 }
 
 static void aborted(struct x400_assoc *a, const struct stack_abort *ab)

@@ -19,7 +19,7 @@ enum mta_rank mta_rank_of(enum store_kind kind, int priority)
 
 void mta_queue_init(struct mta_queue *q)
 {
-    *q = (struct mta_queue){.retry_log_ms = INT64_MIN};
+    *q = (struct mta_queue){0};
     list_init(&q->link);
     list_init(&q->by_dn);
     for (int rank = 0; rank < MTA_RANKS; rank++) {

@@ -14,6 +14,7 @@
 #include "mta/config/capabilities.h"
 #include "mta/core/core.h"
 #include "mta/queue/failed_opens.h"
+#include "mta/queue/failure.h"
 #include "mta/queue/flows.h"
 #include "mta/queue/ownership.h"
 #include "mta/queue/peer_profile.h"
@@ -107,32 +108,6 @@ static inline bool mta_item_is_suspect(const struct mta_item *item)
 {
     return item->breaks >= MTA_BREAKS_TO_SUSPECT;
 }
-
-enum mta_failure {
-    MTA_FAIL_RETRY,   /* try again over this connector after delay_ms */
-    MTA_FAIL_ABANDON, /* put it back unchanged: the failure has nothing to do with this message */
-    MTA_FAIL_RETURN,  /* return it with reason and diagnostic */
-};
-
-struct mta_failed {
-    enum mta_failure what;
-    int64_t delay_ms;
-    int max_attempts; /* RETRY: after so many it is returned (transfer-failure); < 0: no limit */
-    int64_t reason, diagnostic;
-    const char *text;
-    bool refused;   /* RETRY: the peer refused this item; not a broken connection */
-    bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
-    bool hung_up;   /* RETRY: the peer or the network ended it, when all had been sent */
-    bool not_kept;  /* RETRY: the peer has nothing from this attempt, so it adds no doubt */
-    bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
-    bool broke;     /* RETRY: the association was lost within the transfer */
-    bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */
-    bool expired;   /* it has expired */
-    bool ordered;   /* by an operator */
-    bool way_back;  /* nothing has failed, see mta_rerouting.is_way_back */
-    /* RETRY: it stays ready ahead of the others, and is not counted. The connector may pause. */
-    bool keeps_place;
-};
 
 enum mta_rank mta_rank_of(enum store_kind kind, int priority);
 
@@ -292,7 +267,6 @@ struct mta_queue {
     bool is_gateway_on_probation;       /* The connector's gateway has its own link on probation. */
     struct mta_census census, counting; /* the last whole one, and the one in progress */
     struct mta_ownership ownership;
-    int64_t retry_log_ms; /* rate limiter state (base/throttle.h), see mta_is_unlogged_retry() */
 };
 
 static inline enum mta_link_state mta_queue_link_state(const struct mta_queue *q)

@@ -2,8 +2,6 @@
 /* Counts failed outbound transfers; see failed_transfers.h. */
 #include "mta/send/failed_transfers.h"
 
-#include "base/throttle.h"
-
 void mta_count_failed_transfer(struct mta *mta, struct mta_item *item, const struct mta_failed *f,
                                enum mta_encoding_risk risk, int64_t began_ms)
 {
@@ -24,20 +22,4 @@ void mta_count_failed_transfer(struct mta *mta, struct mta_item *item, const str
     item->queue->traffic.failures_out++;
     if (!is_same_outage)
         mta_flow_failed(mta, out, MTA_STAGE_TRANSFER, f->text);
-}
-
-bool mta_is_unproven_distress(const struct mta_item *item)
-{
-    return item->is_distress && item->queue->is_gateway_on_probation;
-}
-
-bool mta_is_unlogged_retry(const struct mta *mta, const struct mta_item *item)
-{
-    return mta_is_unproven_distress(item) && mta_now(mta) < item->queue->retry_log_ms;
-}
-
-bool mta_may_log_retry(const struct mta *mta, const struct mta_item *item)
-{
-    return !mta_is_unproven_distress(item) ||
-           throttle_may_log(&item->queue->retry_log_ms, mta_now(mta));
 }

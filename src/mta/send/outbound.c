@@ -513,7 +513,7 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
         give_up(mta, item, f->text);
         return;
     }
-    if (f->broke && !mta_is_unproven_distress(item))
+    if (f->broke && !f->blameless)
         mta_suspects_note_break(mta, item);
     if ((seeks_route || is_link_at_fault) && mta_item_reroute_refused(mta, item, f))
         return;
@@ -525,7 +525,7 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
 
 static void retry_in_place(struct mta *mta, struct mta_item *item, const struct mta_failed *f)
 {
-    if (!f->uncounted || !item->queue->is_gateway_on_probation)
+    if (!f->keeps_retries)
         item->retries_in_place++;
     mta_queue_move(item, MTA_PLACE_READY);
     save_item(mta, item, f->text);
@@ -559,7 +559,7 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
         mta_peer_failed(item, o->form, f, whole);
     if (f->what == MTA_FAIL_RETRY && !f->uncounted)
         mta_count_failed_transfer(mta, item, f, o->risk, o->began_ms);
-    if (f->what != MTA_FAIL_RETRY || mta_may_log_retry(mta, item))
+    if (!f->unlogged)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
                   EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
                   EV_STR("detail", f->text));

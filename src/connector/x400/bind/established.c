@@ -6,13 +6,12 @@
 #include "connector/x400/bind/bind.h"
 
 #include "mta/requeue/diversion.h"
-#include "mta/send/failed_transfers.h"
 
 static bool is_for_unlogged_retry(const struct x400_assoc *a)
 {
     const struct mta_item *distress = mta_queue_distress(a->connector->base.queue);
 
-    return a->initiator && distress && mta_is_unlogged_retry(a->x->mta, distress);
+    return a->initiator && distress && x400_is_unlogged_retry(a->connector, distress);
 }
 
 void x400_bound(struct x400_assoc *a, const struct stack_open *open)

@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-enum { NO_WAKE_UP = -1, HOURS_LOOK_MS = MINUTE_MS, BUSY_LOG_INTERVAL_MS = 10 * MINUTE_MS };
+enum { NO_WAKE_UP = -1, HOURS_LOOK_MS = MINUTE_MS };
 
 const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n)
 {
@@ -229,7 +229,7 @@ bool x400_failure_is_new(const struct x400_connector *c, enum x400_cause cause)
         return false;
     if (!c->profile.may_stay_busy || cause != X400_CAUSE_BUSY)
         return true;
-    return !c->failure || x400_now(c->x) >= c->busy_told_until;
+    return !c->failure || !throttle_is_muted(&c->peer_busy_log, x400_now(c->x));
 }
 
 /* If two MTAs connect to each other at the same moment, each using its last free association, both
@@ -273,8 +273,9 @@ static void log_failure(struct x400_connector *c, const struct x400_assoc *a,
     /* A partner that does not know our source address reports a wrong name or password. */
     const char *cause = x4_json_text(refusal, "fix") ? x4_json_text(refusal, "summary") : NULL;
 
-    c->busy_told_until =
-        failure->cause == X400_CAUSE_BUSY ? x400_now(c->x) + BUSY_LOG_INTERVAL_MS : 0;
+    c->peer_busy_log = (struct throttle_log){0};
+    if (failure->cause == X400_CAUSE_BUSY) /* This line mutes the next ones. */
+        throttle_may_log(&c->peer_busy_log, x400_now(c->x), 1, THROTTLE_LOG_PERIOD_MS);
     LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->base.dn),
               EV_STR("peer", a ? a->peer_text : "-"), EV_STR("local", local),
               EV_INT("attempt", attempt), EV_INT("limit", limit), EV_STR("detail", failure->text),

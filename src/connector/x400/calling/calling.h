@@ -64,6 +64,12 @@ bool x400_has_waited_for_circuit(const struct x400_assoc *a);
 /* An AFTN gateway on probation sends a distress message at once, but aborts its transfers until it
  * can confirm the message. These aborts must not delay the next distress message. */
 bool x400_awaits_end_of_probation(const struct x400_assoc *a);
+/* Sets the members of *failed that keep the probation of a gateway from counting against the item
+ * that is being sent, or from filling the log. */
+void x400_allow_for_probation(const struct x400_assoc *a, struct mta_failed *failed);
+/* Returns true if the item's current or next transfer is one of many such retries that are not
+ * logged. */
+bool x400_is_unlogged_retry(const struct x400_connector *c, const struct mta_item *item);
 /* Informs routing that the peer accepts connections. The link then counts as working, unless it is
  * on probation. */
 void x400_link_is_reachable(struct x400_connector *c);

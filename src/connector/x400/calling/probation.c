@@ -68,7 +68,7 @@ void x400_follow_probation(struct x400_connector *c)
     inform_routing(c);
 }
 
-/* ---- failures -------------------------------------------------------------------------------- */
+/* ---- a gateway on probation ------------------------------------------------------------------ */
 
 bool x400_has_waited_for_circuit(const struct x400_assoc *a)
 {
@@ -89,6 +89,32 @@ bool x400_awaits_end_of_probation(const struct x400_assoc *a)
         return false;
     return mta_out_item(a->out)->is_distress && !x400_has_waited_for_circuit(a);
 }
+
+/* An AFTN gateway aborts every transfer of a distress message until its probation ends, which may
+ * take days. These aborts do not show that the message is at fault. */
+static bool is_unproven_distress(const struct mta_item *item)
+{
+    return item->is_distress && item->queue->is_gateway_on_probation;
+}
+
+void x400_allow_for_probation(const struct x400_assoc *a, struct mta_failed *failed)
+{
+    const struct mta_item *item = mta_out_item(a->out);
+
+    failed->keeps_retries = failed->uncounted && item->queue->is_gateway_on_probation;
+    if (!is_unproven_distress(item))
+        return;
+    failed->blameless = true;
+    failed->unlogged = !throttle_may_log(&a->connector->unproven_log, x400_now(a->x),
+                                         PROBATION_LINES_LOGGED, THROTTLE_LOG_PERIOD_MS);
+}
+
+bool x400_is_unlogged_retry(const struct x400_connector *c, const struct mta_item *item)
+{
+    return is_unproven_distress(item) && throttle_is_muted(&c->unproven_log, x400_now(c->x));
+}
+
+/* ---- failures -------------------------------------------------------------------------------- */
 
 void x400_count_lost_association(const struct x400_assoc *a, const char *why)
 {

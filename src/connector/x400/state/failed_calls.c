@@ -2,7 +2,6 @@
 /* Decides whether a failed inbound connection came from a partner, and records the failure in the
  * health record (flow) of that partner's connector. Any client can claim an MTA name, so the client
  * must have the partner's address, or both its name and its password. */
-#include "base/units.h"
 #include "connector/common/unlisted_caller.h"
 #include "connector/x400/state/state.h"
 
@@ -95,14 +94,9 @@ void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const c
 /* A peer may retry every second for as long as we are busy. */
 bool x400_may_log_busy(struct x400_connector *c)
 {
-    enum { BURST = 8, INTERVAL_MS = 10 * MINUTE_MS };
-    struct x400_busy_log *log = &c->busy_log;
+    enum { LINES = 8 };
 
-    if (log->logged >= BURST && x400_now(c->x) - log->logged_at < INTERVAL_MS)
-        return false;
-    log->logged++;
-    log->logged_at = x400_now(c->x);
-    return true;
+    return throttle_may_log(&c->busy_log, x400_now(c->x), LINES, THROTTLE_LOG_PERIOD_MS);
 }
 
 static bool may_have_caused_failure(const struct x400_assoc *a, const struct x400_connector *c)
@@ -121,7 +115,7 @@ static bool may_have_caused_failure(const struct x400_assoc *a, const struct x40
  * too. */
 void x400_bind_accepted(struct x400_assoc *a)
 {
-    a->connector->busy_log.logged = 0;
+    a->connector->busy_log = (struct throttle_log){0};
     x400_first_transfer_note_bind(a);
     mta_flow_bound(a->x->mta, incoming_flow(a->connector), &a->peer);
     LIST_FOR(struct x400_connector, c, &a->x->connectors, link) {

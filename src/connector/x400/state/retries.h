@@ -22,9 +22,3 @@ struct x400_distress {
     int64_t confirmed_ms; /* when the last timed item was confirmed, by the wall clock */
     struct mta_request *fetch;
 };
-
-/* The peer's binds that we have rejected as busy since we last accepted one: failed_calls.c. */
-struct x400_busy_log {
-    unsigned logged;
-    int64_t logged_at;
-};

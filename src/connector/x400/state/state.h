@@ -8,6 +8,7 @@
 #pragma once
 
 #include "base/limits.h"
+#include "base/throttle.h"
 #include "connector/common/calls.h"
 #include "connector/common/kind.h"
 #include "connector/common/schedule.h"
@@ -121,11 +122,12 @@ struct x400_connector {
     int64_t names_at;      /* when the next one is to be looked up */
     bool limited;          /* waits for the server to be below max-associations (event 20019) */
     char last_error[CONNECTOR_TEXT];
-    json_t *failure;             /* of the last attempt; NULL: one has succeeded since */
-    int64_t failing_since;       /* wall */
-    int64_t busy_told_until;     /* see x400_failure_is_new() */
-    int64_t probation_lapses_at; /* 0: the connector is not on probation */
-    struct x400_busy_log busy_log;
+    json_t *failure;                   /* of the last attempt; NULL: one has succeeded since */
+    int64_t failing_since;             /* wall */
+    int64_t probation_lapses_at;       /* 0: the connector is not on probation */
+    struct throttle_log busy_log;      /* the peer's binds that we have rejected as busy */
+    struct throttle_log peer_busy_log; /* see x400_failure_is_new() */
+    struct throttle_log unproven_log;  /* see x400_is_unlogged_retry() */
     struct x400_extra_attempts extra;
     struct x400_distress distress;
     struct x400_collection collect;

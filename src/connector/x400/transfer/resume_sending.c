@@ -186,7 +186,7 @@ static bool hold(struct x400_assoc *a, struct x400_resume_point *b, const char *
     if (item->interrupted && !a->resuming.resumed)
         return false;
     item->interrupted = true;
-    mta_out_failed(&a->out, &failed);
+    x400_send_give_back(a, failed);
     b->held_until = item->next_ms;
     return true;
 }
@@ -201,10 +201,10 @@ static void fall_back(struct x400_assoc *a, const char *text)
     if (!maybe_outdated)
         x400_peer_refused(a->connector, X400_RESUME);
     mta_out_item(a->out)->interrupted = true;
-    mta_out_failed(&a->out, &(struct mta_failed){.what = MTA_FAIL_RETRY,
-                                                 .uncounted = true,
-                                                 .keeps_place = x400_send_keeps_place(a),
-                                                 .text = text});
+    x400_send_give_back(a, (struct mta_failed){.what = MTA_FAIL_RETRY,
+                                               .uncounted = true,
+                                               .keeps_place = x400_send_keeps_place(a),
+                                               .text = text});
 }
 
 bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *f)

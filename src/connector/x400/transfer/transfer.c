@@ -260,6 +260,12 @@ void x400_send_done(struct x400_assoc *a)
     x400_send_next(a);
 }
 
+void x400_send_give_back(struct x400_assoc *a, struct mta_failed failed)
+{
+    x400_allow_for_probation(a, &failed);
+    mta_out_failed(&a->out, &failed);
+}
+
 void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
 {
     const struct x400_profile *p = &a->connector->profile;
@@ -283,7 +289,7 @@ void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
         if (f->completed)
             mta_out_sent(&a->out);
         else
-            mta_out_failed(&a->out, &failed);
+            x400_send_give_back(a, failed);
     }
     x400_send_next(a);
 }
@@ -389,7 +395,7 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     /* Otherwise the others go on; a peer that wants none refuses the bind. */
     if (!is_unproven && (failed.broke || failed.keeps_place))
         x400_note_event(c, X400_EV_BROKE);
-    mta_out_failed(&a->out, &failed);
+    x400_send_give_back(a, failed);
 }
 
 /* ---- receiving ------------------------------------------------------------------------------- */

@@ -35,6 +35,8 @@ void x400_send_poll(struct x400_assoc *a);
 int64_t x400_send_check(struct x400_assoc *a);
 void x400_send_done(struct x400_assoc *a);
 void x400_send_failed(struct x400_assoc *a, const struct stack_failure *failure);
+/* Ends the transfer, and returns its item to the queue for a retry. */
+void x400_send_give_back(struct x400_assoc *a, struct mta_failed failed);
 /* Returns true if the item of a failed transfer remains at the head of the queue (keep-order). */
 bool x400_send_keeps_place(const struct x400_assoc *a);
 /* Returns true if the connection failed before the last data of the transfer left this host. */

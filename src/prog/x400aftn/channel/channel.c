@@ -4,6 +4,7 @@
 #include "prog/x400aftn/channel/internal.h"
 
 #include "base/throttle.h"
+#include "base/units.h"
 #include "gateway/core/observations.h"
 
 #include <assert.h>
@@ -84,7 +85,6 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
                           .stability.next_check_at = INT64_MIN,
                           .wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                           .call = -1,
-                          .reconnection_ms = INT64_MIN,
                           .writing = PTHREAD_MUTEX_INITIALIZER,
                           .lock = PTHREAD_MUTEX_INITIALIZER,
                           .changed = PTHREAD_COND_INITIALIZER,
@@ -180,7 +180,8 @@ static bool may_log_change(struct channel *c, bool is_up)
     if (!probation_applies(&c->probation))
         c->is_connection_muted = false;
     else if (is_up)
-        c->is_connection_muted = !throttle_may_log(&c->reconnection_ms, clock_ms());
+        c->is_connection_muted = !throttle_may_log(&c->reconnection_log, clock_ms(),
+                                                   PROBATION_LINES_LOGGED, THROTTLE_LOG_PERIOD_MS);
     return !c->is_connection_muted;
 }
 

@@ -5,6 +5,7 @@
 #include "aviation/aftn/framer.h"
 #include "base/list.h"
 #include "base/probation.h"
+#include "base/throttle.h"
 #include "gateway/core/connection.h"
 #include "prog/x400aftn/channel/channel.h"
 
@@ -197,10 +198,9 @@ struct channel {
     struct list waiters; /* the senders that wait for the turn, in order of arrival */
     bool is_turn_taken;
     struct aftn_id awaited; /* the message whose ACK is awaited; cleared when the ACK arrives */
-    /* rate limiter state for logging rejected connections (base/throttle.h) */
-    int64_t refusal_ms;
-    int64_t reconnection_ms;  /* the same, for logging the connections of a probation */
-    bool is_connection_muted; /* The latest connection was not logged. */
+    struct throttle_log refusal_log;      /* for rejected connections */
+    struct throttle_log reconnection_log; /* for the connections of a probation */
+    bool is_connection_muted;             /* The latest connection was not logged. */
 };
 
 /* channel.c: logs the current connection if it was muted and the probation has ended. Otherwise a

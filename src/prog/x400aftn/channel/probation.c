@@ -8,6 +8,7 @@
 #include "prog/x400aftn/channel/internal.h"
 
 #include "base/throttle.h"
+#include "base/units.h"
 #include "gateway/state/pack.h"
 
 enum {

@@ -3,6 +3,7 @@
 #include "prog/x400aftn/channel/internal.h"
 
 #include "base/throttle.h"
+#include "base/units.h"
 #include "gateway/core/node.h"
 #include "io/server_socket.h"
 #include "os/net/dead_peer.h"
@@ -21,7 +22,7 @@ enum {
      * it. So it is kept to a few messages. */
     UNSENT = 2 * KIB,
     UNREAD = 64 * KIB,
-    REFUSALS_LOGGED = 5,
+    REFUSALS_LOGGED = 6,
     /* A path with a wrong MTU silently drops long packets, so one long message would block the
      * circuit. Segments of these sizes fit the minimum MTU of IPv6 (1280) and of IPv4 (576). */
     SEGMENT = 1200,
@@ -60,8 +61,7 @@ static void log_refusal(struct channel *c, const struct io_addr *caller)
     bool is_logged;
 
     pthread_mutex_lock(&c->lock);
-    is_logged = c->refusal_ms <= clock_ms();
-    c->refusal_ms = throttle_count(c->refusal_ms, clock_ms(), MINUTE_MS, REFUSALS_LOGGED);
+    is_logged = throttle_may_log(&c->refusal_log, clock_ms(), REFUSALS_LOGGED, MINUTE_MS);
     pthread_mutex_unlock(&c->lock);
     io_addr_print(caller, false, text);
     if (is_logged)

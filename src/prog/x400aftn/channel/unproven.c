@@ -9,6 +9,7 @@
 #include "prog/x400aftn/channel/internal.h"
 
 #include "base/throttle.h"
+#include "base/units.h"
 #include "gateway/state/digest.h"
 
 /* The MTA retries a distress message every 2 s, and may need to open an association first. */
