@@ -132,6 +132,31 @@ static bool arrives(const struct fate *f)
     return f->forecast.is_partial || find_reached(f, NULL);
 }
 
+/* A mailbox may be reached by any of its addresses. */
+static bool has_end_like(const struct fate *f, const struct mta_forecast_end *wanted)
+{
+    const bool is_local = conf_is_recipient(directory_find(f->settings->directory, wanted->dn));
+
+    for (const struct mta_forecast_end *end = f->forecast.ends; end; end = end->next) {
+        if (end->why)
+            continue;
+        if (is_local ? conf_dn_equal(end->dn, wanted->dn)
+                     : or_address_equal(&end->address, &wanted->address))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if everybody who gets the message in `a` is known to get it in `b` too. */
+static bool is_covered(const struct fate *a, const struct fate *b)
+{
+    for (const struct mta_forecast_end *end = a->forecast.ends; end; end = end->next) {
+        if (!end->why && !has_end_like(b, end))
+            return false;
+    }
+    return !a->forecast.is_partial;
+}
+
 static bool has_same_owner(const struct comparison *c)
 {
     const struct mta_party *was = &c->before.party;
@@ -286,6 +311,11 @@ static struct finding find_diversion(struct comparison *c)
     const bool keeps_target = rule && was->taken_by &&
                               slice_eq(slice_str(was->taken_by->target), slice_str(rule->target));
 
+    if (is->held_by && !was->held_by && !is_aimed(is->held_by))
+        return (struct finding){"will be held until you release it", IMPACT_MAIL_STOPPED,
+                                is->held_by};
+    if (is_covered(&c->before, &c->after) && is_covered(&c->after, &c->before))
+        return (struct finding){.effect = NULL};
     if (rule && !keeps_target && (!is_aimed(rule) || !has_same_owner(c)))
         return (struct finding){
             TEXT(c->diff, "will be redirected to %s", conf_str(rule->object, "target")),
@@ -293,9 +323,6 @@ static struct finding find_diversion(struct comparison *c)
     if (!rule && !has_same_owner(c))
         return (struct finding){TEXT(c->diff, "will go to %s instead", name_of_new_owner(c)),
                                 IMPACT_MAIL_DIVERTED};
-    if (is->held_by && !was->held_by && !is_aimed(is->held_by))
-        return (struct finding){"will be held until you release it", IMPACT_MAIL_STOPPED,
-                                is->held_by};
     return (struct finding){.effect = NULL};
 }
 

@@ -95,6 +95,7 @@ def test_a_loss_has_one_warning(unchanged, words, kind, text):
     ('set', 'ann', 'size-quota=5G'), ('set', 'ann', 'deputy=di'), ('set', 'cy', 'deputy='),
     ('set', 'di', 'accept-from=ann'), ('set', 'di', f'addresses+=S=Diana; {OURS}'),
     ('set', 'Internet', 'allow-from=example.org'), ('set', 'Paris', 'enabled=false'),
+    ('add', 'alias', f'bob@{DOMAIN}', 'cy', 'direction=to-x400'),  # cy forwards to bob
     ('add', 'alias', f'sales@{DOMAIN}', 'bob'), ('member', 'remove', 'team', OUTSIDE),
     ('member', 'add', 'Blocked', 'mallory@spam.example'), ('rename', 'bob', 'Robert', '--new-address'),
     ('rename', 'Paris', 'Lyon'), ('leave', 'eve'),

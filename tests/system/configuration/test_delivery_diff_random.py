@@ -166,11 +166,11 @@ class RandomSite:
         return sent
 
     def collect(self):
-        """Yields the places that have received messages, and what those contain."""
+        """Yields the places that have received messages, with their identifiers and contents."""
         for name in USERS:
             for entry in self.mta.messages(name) if self.dn(name) in self.objects else []:
                 path = f'/v1/mailboxes{self.dn(name)}/{entry["entry"]}'
-                yield name, str(self.api.get(f'{path}/content'))
+                yield name, str((entry['mts-id'], self.api.get(f'{path}/content')))
                 self.api.exchange('DELETE', path, None, {}, {})
         while self.partner.received:
             octets = self.partner.received.pop()
@@ -182,13 +182,14 @@ class RandomSite:
                 yield 'Internet', str(mail.data)
 
     def observe(self):
-        """Returns {(sender, address): the places that its mail reaches}."""
+        """Returns {(sender, address): the places that its mail reaches}, without the copies of rules."""
         sent = self.send_everywhere()
         wait_for(lambda: not self.mta.queue(), 'all mail has arrived or bounced')
         places = collections.defaultdict(set)
         for place, text in self.collect():
             for subject in sent.keys() & re.findall(r'mail-\d+-end', text):
-                places[sent[subject]].add(place)
+                if '.copy' not in text:
+                    places[sent[subject]].add(place)
         return places
 
 

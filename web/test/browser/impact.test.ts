@@ -88,3 +88,19 @@ test('the review shows a lost backup route', async (world) => {
   assert.equal(await ada.role('heading', 'Routing changes').count(), 0);
   await ada.check('backup');
 });
+
+test('the review of a rule begins with the mail that it diverts', async (world) => {
+  const { london, admin } = await world.pair();
+  await london.ctl('add', 'rule', 'Catch-all', 'recipient:unknown', '--redirect', 'bob');
+  const rule = london.mailbox('Catch-all').replace('cn=Recipients', 'cn=Configuration/cn=Rules');
+  const ada = await world.signIn(admin, 'ada', `/directory${rule}`);
+  await ada.role('textbox', /^Condition/).fill('to:*');
+  await ada.click('Review and save');
+  await ada.sees(
+    ada.role('dialog').filter({ hasText: /mail for ann will be redirected to bob.*What the rule/ }),
+  );
+  await ada.check('diverted mail');
+  await ada.click('Apply');
+  await ada.confirmPassword();
+  await ada.sees(/^Applied/);
+});
