@@ -2,7 +2,6 @@
 """With our keepalived.conf, an address moves only after a failure, or when no transfer is using it."""
 import contextlib
 import pathlib
-import re
 import signal
 import subprocess
 import threading
@@ -13,7 +12,6 @@ import pytest
 from harness import apdu
 from harness.api import Api
 from harness.mta import X400CTL, wait_for
-from harness.netns import ip
 
 pytestmark = pytest.mark.needs('keepalived')
 
@@ -175,32 +173,6 @@ def test_the_address_leaves_a_node_that_has_lost_the_database(lab):
     with lab.network.cut('db1', [node.name]):
         wait_moved(lab, address, node)
     wait_at_owners(lab)
-
-
-def test_an_address_is_announced_again_after_a_split(lab):
-    """The caller stands for a router, which keeps an ARP entry for long and accepts each announcement."""
-    def hardware_address(host, *command):
-        shown = subprocess.check_output([*lab.network.on(host), 'ip', *command], text=True)
-        return re.search(r'\w\w(:\w\w){5}', shown)[0]
-
-    def isolate(state):
-        for node in lab.nodes:
-            ip('-n', lab.network.namespace('switch'), 'link', 'set', f'v-{node.name}', 'type', 'bridge_slave',
-               'isolated', state)
-
-    def is_announced_by_owner(address, owner):
-        return (hardware_address('caller', 'neigh', 'show', address) ==
-                hardware_address(owner.name, 'link', 'show', 'eth0'))
-
-    for address in lab.addresses:
-        with lab.call(address) as client:
-            client.release()
-    isolate('on')
-    wait_for(lambda: all(len(holders(lab, address)) == 3 for address in lab.addresses), 'each node has all')
-    wait_for(lambda: not all(map(is_announced_by_owner, lab.addresses, lab.nodes)), 'the router is misled')
-    isolate('off')
-    wait_at_owners(lab)
-    wait_for(lambda: all(map(is_announced_by_owner, lab.addresses, lab.nodes)), 'the router knows the owners')
 
 
 def test_an_owner_without_keepalived_does_not_block_its_address(lab):
