@@ -62,10 +62,21 @@ static int may_return_to_swim(const struct mta *mta, const struct route_match *r
     return !own_target || strcmp(target, own_target) != 0;
 }
 
+/* If Internet mail is forwarded to the Internet and fails there, the gateway reports that to an
+ * originator who is behind the same gateway. The report becomes a DSN, which cannot bounce. */
+static bool is_report_on_forwarded_mail(const struct mta_settings *s,
+                                        const struct route_match *routes,
+                                        const struct mta_route_query *query)
+{
+    return query->report && gateway_on_main_route(s, routes, CONF_GATEWAY, query->from);
+}
+
 int mta_may_send_back(const struct mta *mta, const struct mta_matches *matches,
                       const struct mta_route_query *query)
 {
     if (matches->longest && may_return_to_circuit(mta->settings, matches->longest, query))
+        return 1;
+    if (is_report_on_forwarded_mail(mta->settings, matches->all.items, query))
         return 1;
     return mta->settings->has_swim_gateway ? may_return_to_swim(mta, matches->all.items, query) : 0;
 }

@@ -2,7 +2,8 @@
 /* Mail normally never returns over the connector on which it arrived. But the stations on an AFTN
  * circuit, and the applications behind a SWIM gateway, can only write to each other through us.
  * Only these gateways get mail back, because they have a guard against loops, and only as the main
- * route: a neighbour that is merely the alternate would hand the message to us again. */
+ * route: a neighbour that is merely the alternate would hand the message to us again. A gateway to
+ * Internet mail gets only reports back. */
 #pragma once
 
 #include "mta/config/letter_routes.h"
