@@ -24,7 +24,8 @@ int mixer_sender_to_x400(const struct mixer *m, const char *internet, enum addre
 int mixer_address_to_internet(const struct mixer *m, const struct or_address *x400,
                               enum address_role role, struct address_result *out)
 {
-    const struct address_mapper mapper = {m->settings->map, m->memory};
+    const struct address_mapper mapper = {m->settings->map, m->memory,
+                                          .avoids_quotes = m->settings->rewrites_senders};
 
     return address_to_internet(&mapper, x400, role, m->arena, out);
 }

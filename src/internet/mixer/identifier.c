@@ -7,7 +7,9 @@
  *                            else                    x4h.DIGEST, and a row with the Message-ID
  *     born in X.400          local, user             local*USER@MHS, and a row with the TLV
  *                            else                    x4i.DIGEST@gateway, and the same row
- */
+ *
+ * An identifier from X.400 need not be unique: its user is optional, and programs restart their
+ * counters. The Message-ID then gets a tag after the "@", which is derived from the envelope. */
 #include "internet/mixer/identifier.h"
 
 #include "base/limits.h"
@@ -98,7 +100,8 @@ static int x400_born_to_x400(const struct mixer *m, struct slice id, struct slic
         error = mixer_get_row(m, MIXER_ROW_IPM_ID, ours, tlv);
         if (error || slice_present(*tlv))
             return error;
-        error = remember_first(m, MIXER_ROW_MESSAGE_ID, ours, id);
+        if (!message_id_is_tagged(id))
+            error = remember_first(m, MIXER_ROW_MESSAGE_ID, ours, id);
     }
     return error ? error : encode(m, &read, tlv);
 }
@@ -187,17 +190,124 @@ static int x400_born_to_internet(const struct mixer *m, const struct ipm_identif
     return remember_tlv(m, id, *out);
 }
 
+/* Gives the Message-ID without a tag. */
+static int plain_id(const struct mixer *m, const struct ipm_identifier *id, struct slice *out,
+                    bool *is_x400_born)
+{
+    int error;
+
+    *out = SLICE_NONE;
+    error = id->user ? X4_OK : internet_born_to_internet(m, id, out);
+    *is_x400_born = !message_id_is_writable(*out);
+    return !error && *is_x400_born ? x400_born_to_internet(m, id, out) : error;
+}
+
+static int add_brackets(const struct mixer *m, struct slice id, const char **out)
+{
+    *out = arena_printf(m->arena, "<%.*s>", SLICE_ARG(id));
+    return *out ? X4_OK : X4_ENOMEM;
+}
+
 int mixer_id_to_internet(const struct mixer *m, const struct ipm_identifier *id, const char **out)
 {
-    struct slice text = SLICE_NONE;
-    int error = id->user ? X4_OK : internet_born_to_internet(m, id, &text);
+    struct slice plain, tagged = SLICE_NONE;
+    bool is_x400_born;
+    int error = plain_id(m, id, &plain, &is_x400_born);
 
-    if (!error && !message_id_is_writable(text))
-        error = x400_born_to_internet(m, id, &text);
+    if (!error && is_x400_born)
+        error = mixer_get_row(m, MIXER_ROW_TAGGED_ID, plain, &tagged);
+    return error ? error : add_brackets(m, message_id_is_writable(tagged) ? tagged : plain, out);
+}
+
+/* ---- unique Message-IDs ---------------------------------------------------------------------- */
+
+static int digest_content(const struct ipm_source *content, char out[MESSAGE_ID_LONG_DIGEST + 1])
+{
+    uint8_t block[MESSAGE_ID_LONG_DIGEST + LIMIT_CHUNK];
+    int error = X4_OK;
+
+    memset(out, 0, MESSAGE_ID_LONG_DIGEST + 1);
+    for (uint64_t at = 0; at < content->len && !error; at += LIMIT_CHUNK) {
+        const size_t len = content->len - at < LIMIT_CHUNK ? content->len - at : LIMIT_CHUNK;
+
+        memcpy(block, out, MESSAGE_ID_LONG_DIGEST); /* the digest of the blocks so far */
+        error = ipm_source_read(content, at, block + MESSAGE_ID_LONG_DIGEST, len);
+        if (!error)
+            error = address_digest(slice_make(block, MESSAGE_ID_LONG_DIGEST + len),
+                                   MESSAGE_ID_LONG_DIGEST, out);
+    }
+    return error;
+}
+
+/* An identifier with a user is meant to be unique, so it keeps the Message-ID that any gateway
+ * would give it, unless another content has had it first. A message that has been on the Internet
+ * has changed on its way, and so cannot be compared. */
+static int check_ambiguous(const struct mixer *m, const struct mixer_identified *message,
+                           struct slice plain, bool *is_ambiguous)
+{
+    char digest[MESSAGE_ID_LONG_DIGEST + 1];
+    struct slice first;
+    int error;
+
+    *is_ambiguous = !message->id->user;
+    if (*is_ambiguous || message->was_internet_mail || !m->memory)
+        return X4_OK;
+    error = digest_content(message->content, digest);
+    if (!error)
+        error = mixer_get_row(m, MIXER_ROW_FIRST_USE, plain, &first);
     if (error)
         return error;
-    *out = arena_printf(m->arena, "<%.*s>", SLICE_ARG(text));
-    return *out ? X4_OK : X4_ENOMEM;
+    *is_ambiguous = slice_present(first) && !slice_eq(first, slice_str(digest));
+    return mixer_put_row(m, MIXER_ROW_FIRST_USE, plain, *is_ambiguous ? first : slice_str(digest));
+}
+
+static int tag_id(const struct mixer *m, const struct mts_envelope *envelope, struct slice plain,
+                  struct slice *out)
+{
+    struct buf seed, text;
+    int error;
+
+    buf_init(&seed, LIMIT_ENVELOPE_ARENA);
+    buf_init(&text, LIMIT_ENVELOPE);
+    mts_identifier_print(&envelope->identifier, &seed);
+    if (or_address_key(&envelope->originator.address, &seed) == X4_ENOMEM)
+        buf_fail(&seed, X4_ENOMEM);
+    error = seed.error ? seed.error : message_id_add_tag(plain, buf_view(&seed), &text);
+    if (!error && !message_id_is_writable(buf_view(&text))) { /* It has become too long. */
+        buf_reset(&text);
+        error = message_id_add_tag(SLICE_LIT("x4t@MHS"), buf_view(&seed), &text);
+    }
+    buf_free(&seed);
+    buf_fail(&text, error);
+    return mixer_keep(m, &text, out);
+}
+
+int mixer_own_id_to_internet(const struct mixer *m, const struct mixer_identified *message,
+                             const char **out)
+{
+    struct slice plain, tagged, known;
+    bool is_x400_born, is_ambiguous = false;
+    int error = plain_id(m, message->id, &plain, &is_x400_born);
+
+    /* The IPM identifier does not hold the tag with which a mail may have arrived. */
+    if (!error && is_x400_born && message_id_is_writable(message->arrived_as))
+        return add_brackets(m, message->arrived_as, out);
+    if (!error && is_x400_born)
+        error = check_ambiguous(m, message, plain, &is_ambiguous);
+    if (error || !is_ambiguous)
+        return error ? error : add_brackets(m, plain, out);
+    error = tag_id(m, message->envelope, plain, &tagged);
+    if (!error)
+        error = mixer_get_row(m, MIXER_ROW_IPM_ID, tagged, &known);
+    if (error)
+        return error;
+    /* The first attempt was made without a tag, by a release before 0.8.0. */
+    if (message->is_retry && !slice_present(known))
+        return add_brackets(m, plain, out);
+    error = remember_tlv(m, message->id, tagged);
+    if (!error)
+        error = mixer_put_row(m, MIXER_ROW_TAGGED_ID, plain, tagged);
+    return error ? error : add_brackets(m, tagged, out);
 }
 
 /* ---- threads --------------------------------------------------------------------------------- */

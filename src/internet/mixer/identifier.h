@@ -15,8 +15,24 @@
 int mixer_id_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out);
 
 /* Sets *out to a Message-ID with angle brackets, in printable ASCII and short enough for one header
- * line. */
+ * line. This is for references to a message. If several messages have had the identifier, it gives
+ * the Message-ID of the latest. */
 int mixer_id_to_internet(const struct mixer *m, const struct ipm_identifier *id, const char **out);
+
+/* A message that is being sent or exported. */
+struct mixer_identified {
+    const struct ipm_identifier *id;
+    const struct mts_envelope *envelope;
+    const struct ipm_source *content;
+    struct slice arrived_as; /* its Message-ID without brackets, if it came through this gateway */
+    bool was_internet_mail;  /* its trace shows a conversion to X.400 */
+    bool is_retry;           /* the gateway has begun to send its APDU before */
+};
+/* Like mixer_id_to_internet(), for the message's own Message-ID. Mail stores drop a message whose
+ * Message-ID they have seen, so different messages get different results, even if they have the
+ * same IPM identifier. Errors also come from reading the content. */
+int mixer_own_id_to_internet(const struct mixer *m, const struct mixer_identified *message,
+                             const char **out);
 
 /* Store and look up the References of a message. An X.400 reply usually identifies only its parent,
  * but mail clients need the full References field for threading (RFC 5322 3.6.4). The angle

@@ -10,9 +10,14 @@ enum { KEY_DIGEST = 32 };
 
 static enum mixer_table table_of(enum mixer_row kind)
 {
-    return kind == MIXER_ROW_IPM_ID || kind == MIXER_ROW_MESSAGE_ID || kind == MIXER_ROW_THREAD
-               ? MIXER_IDS
-               : MIXER_SENT;
+    switch (kind) {
+    case MIXER_ROW_IPM_ID:
+    case MIXER_ROW_MESSAGE_ID:
+    case MIXER_ROW_THREAD:
+    case MIXER_ROW_FIRST_USE:
+    case MIXER_ROW_TAGGED_ID: return MIXER_IDS;
+    default: return MIXER_SENT;
+    }
 }
 
 int mixer_get_row(const struct mixer *m, enum mixer_row kind, struct slice name,

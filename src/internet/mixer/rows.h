@@ -13,6 +13,10 @@ enum mixer_row {
     MIXER_ROW_IPM_ID = 'x',     /* maps a generated Message-ID to the encoded IPM identifier */
     MIXER_ROW_MESSAGE_ID = 'h', /* maps a converted Message-ID to its original text */
     MIXER_ROW_THREAD = 'p',     /* maps a Message-ID to the message's References */
+    /* Maps the Message-ID of an IPM identifier to a digest of the first content that had it. */
+    MIXER_ROW_FIRST_USE = 'u',
+    /* Maps the Message-ID of an IPM identifier to the latest Message-ID that was tagged from it. */
+    MIXER_ROW_TAGGED_ID = 'g',
     /* Rows in the "sent" table, for mail to X.400. */
     MIXER_ROW_MAIL = 'i',    /* maps MTS identifier and originator to SMTP envelope and header */
     MIXER_ROW_SUBJECT = 's', /* maps Message-ID and originator to subject and reverse path */

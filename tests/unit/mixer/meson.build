@@ -17,7 +17,7 @@ foreach name : ['identifiers', 'left_out', 'receipts', 'reports', 'strangers',
 endforeach
 
 lib_outgoing = static_library('outgoing', 'outgoing.c', dependencies: dep_mixer_support)
-foreach name : ['out_header', 'out_body', 'people', 'round_trip']
+foreach name : ['out_header', 'out_body', 'people', 'round_trip', 'senders']
   test('mixer-' + name,
     executable('test_' + name, 'test_' + name + '.c', link_with: lib_outgoing,
       dependencies: dep_mixer_support),

@@ -227,8 +227,9 @@ static void a_dsn_finds_who_has_had_the_alias(void **state)
 {
     struct rig *rig = *state;
     const struct slice dsn = rig_file(rig, "dsn-01-unknown-user.eml");
-    const struct slice messages[] = {replaced(rig, dsn, "failed", "eaten"),
-                                     SLICE_LIT("In-Reply-To: <G1*@MHS>\r\n\r\nno such user\r\n")};
+    const struct slice messages[] = {
+        replaced(rig, dsn, "failed", "eaten"),
+        SLICE_LIT("In-Reply-To: <G1*@7nnqj6hstjyuhqw6.MHS>\r\n\r\nno such user\r\n")};
     const struct mts_recipient *r;
 
     rig_set_alias(rig, ANN_ALIAS, ANN);
@@ -661,8 +662,8 @@ static void with_allow_from_the_null_sender_may_only_answer(void **state)
         replaced(rig, rig_file(rig, "dsn-01-unknown-user.eml"), "<G1*", "<no*"),
         rig_file(rig, "dsn-06-without-envid.eml"),
         replaced(rig, rig_file(rig, "mdn-01-displayed.eml"),
-                 "Original-Message-ID:", "Original-Message-ID: <G1*@MHS>\r\nX:"),
-        SLICE_LIT("In-Reply-To: <G1*@MHS>\r\n\r\nI am away\r\n")};
+                 "Original-Message-ID:", "Original-Message-ID: <G1*@7nnqj6hstjyuhqw6.MHS>\r\nX:"),
+        SLICE_LIT("In-Reply-To: <G1*@7nnqj6hstjyuhqw6.MHS>\r\n\r\nI am away\r\n")};
     const struct smtp_envelope *others[] = {rig_envelope(rig, "", MAX_MAIL, NULL),
                                             rig_envelope(rig, "", ANN_MAIL, MAX_MAIL, NULL)};
 

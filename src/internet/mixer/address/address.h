@@ -62,6 +62,8 @@ struct address_mapper {
     /* The Internet address comes from an unauthenticated sender, so it must not be mapped to an
      * X.400 user. */
     bool is_untrusted;
+    /* Use a short address instead of one that needs quotes. Either form maps back to X.400. */
+    bool avoids_quotes;
 };
 
 /* If the address is rejected, these functions return X4_OK and set out->refusal; in a heading, the
@@ -89,6 +91,10 @@ int address_check_trusted(const struct address_map *map, const struct or_address
  * treated as untrusted. Error: X4_ENOMEM. */
 int address_check_relay(const struct address_map *map, const struct or_address *originator,
                         struct address_result *recipient);
+
+/* Returns true if the Internet address is in the gateway's domain, or in a domain that is mapped to
+ * X.400. These are the domains for which the site receives bounces and signs mail. */
+bool address_is_in_own_domain(const struct address_map *map, struct slice internet);
 
 const char *address_map_domain(const struct address_map *map);
 const struct or_address *address_map_gateway(const struct address_map *map);

@@ -10,6 +10,7 @@
 
 #define HASHED "x4h."
 
+enum { TAG_LEN = 16, TAGGED_END = sizeof("@.MHS") - 1 + TAG_LEN };
 enum { ID_MAX = 975 }; /* the longest ID that fits on one line after "Original-Message-ID: " */
 
 bool message_id_is_writable(struct slice id)
@@ -91,12 +92,36 @@ int message_id_spell(struct slice local, const struct or_name *name, const char 
     return error ? error : out->error;
 }
 
+int message_id_add_tag(struct slice id, struct slice seed, struct buf *out)
+{
+    char tag[TAG_LEN + 1];
+    const int error = address_digest(seed, TAG_LEN, tag);
+    size_t domain = id.len;
+
+    if (error)
+        return error;
+    while (domain > 0 && id.p[domain - 1] != '@')
+        domain--;
+    buf_printf(out, "%.*s%s.%.*s", SLICE_ARG(slice_sub(id, 0, domain)), tag,
+               SLICE_ARG(slice_from(id, domain)));
+    return out->error;
+}
+
+bool message_id_is_tagged(struct slice id)
+{
+    const struct slice end = id.len > TAGGED_END ? slice_from(id, id.len - TAGGED_END) : SLICE_NONE;
+
+    return slice_has_prefix(end, "@") && scan_has_only(slice_sub(end, 1, TAG_LEN), SCAN_ALNUM) &&
+           scan_is(slice_from(end, 1 + TAG_LEN), ".MHS");
+}
+
 /* RFC 2156 4.7.3.3 */
 bool message_id_split(struct slice id, struct slice *local, struct slice *user)
 {
-    struct slice left = slice_sub(id, 0, id.len - 4);
+    const bool is_tagged = message_id_is_tagged(id);
+    struct slice left = slice_sub(id, 0, id.len - (is_tagged ? TAGGED_END : strlen("@MHS")));
 
-    if (!ends_in_mhs(id) || !message_id_is_writable(id))
+    if (!(is_tagged || ends_in_mhs(id)) || !message_id_is_writable(id))
         return false;
     if (left.len > 2 && left.p[0] == '"' && left.p[left.len - 1] == '"')
         left = slice_sub(left, 1, left.len - 2);

@@ -33,6 +33,11 @@ bool message_id_is_short_digest(struct slice text);
  * or NULL; domain is the gateway's domain. Error: X4_ENOMEM. */
 int message_id_spell(struct slice local, const struct or_name *name, const char *domain,
                      struct buf *out);
-/* Splits a Message-ID of the form "LOCAL*USER@MHS", in which USER may be empty. Returns false if it
- * has another form. */
+/* Appends a Message-ID from message_id_spell() with a tag after the "@", which makes it unique
+ * among messages with the same IPM identifier. The tag is a digest of seed. Error: X4_ENOMEM. */
+int message_id_add_tag(struct slice id, struct slice seed, struct buf *out);
+/* Returns true for a Message-ID that ends in "@TAG.MHS". */
+bool message_id_is_tagged(struct slice id);
+/* Splits a Message-ID of the form "LOCAL*USER@MHS" or "LOCAL*USER@TAG.MHS", in which USER may be
+ * empty. Returns false if it has another form. */
 bool message_id_split(struct slice id, struct slice *local, struct slice *user);

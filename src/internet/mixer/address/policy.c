@@ -42,7 +42,8 @@ static const struct {
     [ADDRESS_BY_NONE] = {"none", "no rule applies"},
     [ADDRESS_BY_ALIAS] = {"alias", "the address matches an alias"},
     [ADDRESS_BY_SHORT] = {"short-address", "the gateway uses a stored short address because the "
-                                           "O/R address does not fit in a local part"},
+                                           "O/R address does not fit in a local part, or would "
+                                           "need quotes"},
     [ADDRESS_BY_IMCEA] = {"imcea", "the address uses Exchange (IMCEA) encapsulation"},
     [ADDRESS_BY_LOCAL_PART] = {"local-part", "the local part contains the whole O/R address"},
     [ADDRESS_BY_TABLE] = {"mapping", "the domain is mapped to an O/R address prefix"},
@@ -75,6 +76,20 @@ bool address_is_x400_domain(const struct address_map *map, struct slice domain)
             return true;
     }
     return false;
+}
+
+bool address_is_in_own_domain(const struct address_map *map, struct slice internet)
+{
+    struct address_mailbox mailbox;
+    struct arena arena;
+    bool is_own;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is_own = address_mailbox_parse(internet, &arena, &mailbox) == X4_OK &&
+             (slice_eq_nocase(mailbox.domain, map->domain) ||
+              address_find_domain(map, ADDRESS_DOMAIN_TO_OR, mailbox.domain));
+    arena_free(&arena);
+    return is_own;
 }
 
 bool address_allows_all(const struct address_map *map)

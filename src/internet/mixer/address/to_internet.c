@@ -15,6 +15,7 @@ struct task {
     struct or_attributes attributes;
     struct address_prefix prefix;
     struct slice prefix_key;
+    bool avoids_quotes; /* see struct address_mapper */
 };
 
 /* Returns X4_ENOTFOUND if the two addresses differ. */
@@ -24,6 +25,16 @@ static int match(const struct or_address *a, const struct or_address *b)
     const int error = or_address_compare(a, b, &equal);
 
     return error || equal ? error : X4_ENOTFOUND;
+}
+
+/* A recipient's address is never replaced, and in a heading only one that leads to this gateway is.
+ * Any other address may be that of a real Internet mailbox. */
+static bool has_unwanted_quotes(const struct task *t, struct slice printed)
+{
+    if (!t->avoids_quotes || printed.p[0] != '"' || t->base.role == ADDRESS_RECIPIENT)
+        return false;
+    return t->base.role == ADDRESS_ORIGINATOR ||
+           address_is_x400_domain(t->base.map, t->base.mailbox.domain);
 }
 
 /* Checks that t->base.mailbox is valid and maps back to the O/R address. line is the or-to-domain
@@ -42,6 +53,8 @@ static int try_mailbox(const struct task *t, const struct address_row *line)
     if (!or_text_valid(text) || back.mailbox.domain.len > MAILBOX_DOMAIN_MAX ||
         (text.len - back.mailbox.domain.len - 1 > MAILBOX_LOCAL_MAX &&
          !back.map->long_local_parts && t->base.role != ADDRESS_RECIPIENT))
+        return X4_ENOTFOUND;
+    if (has_unwanted_quotes(t, text))
         return X4_ENOTFOUND;
     back.row = address_find_domain(back.map, ADDRESS_DOMAIN_TO_OR, back.mailbox.domain);
     if (line && (!back.row || back.row->internet.len <= line->internet.len))
@@ -248,7 +261,8 @@ int address_to_internet(const struct address_mapper *mapper, const struct or_add
     struct arena scratch;
     struct task t = {
         .base = {.map = mapper->map, .memory = mapper->memory, .role = role, .arena = &scratch},
-        .x400 = x400};
+        .x400 = x400,
+        .avoids_quotes = mapper->avoids_quotes};
     int error;
 
     t.base.result = (struct address_result){.x400.address = *x400, .internet = SLICE_LIT("")};

@@ -31,10 +31,13 @@ struct mdn {
 static bool may_be_from(struct notice_writer *w, const struct mdn *mdn, const struct or_name *name)
 {
     bool may = notice_address(w, name, ADDRESS_ORIGINATOR) != NULL;
+    bool is_foreign = false;
 
     if (may && mdn->envelope)
         notice_note_error(w, mixer_check_author(w->m, mdn->envelope, name, &may));
-    return may;
+    if (may && mdn->envelope)
+        notice_note_error(w, mixer_check_foreign(w->m, mdn->envelope, name, &is_foreign));
+    return may && !is_foreign;
 }
 
 /* Writes From, and returns the address in it. */

@@ -295,7 +295,7 @@ int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelop
     struct address_result author;
     int error = mixer_address_to_internet(m, &name->address, ADDRESS_ORIGINATOR, &author);
 
-    *genuine = !error && author.rule != ADDRESS_BY_DDA;
+    *genuine = !error && (author.rule != ADDRESS_BY_DDA || m->is_export);
     if (!error && !*genuine)
         error = address_check_trusted(m->settings->map, &envelope->originator.address, genuine);
     if (error || *genuine)
@@ -318,6 +318,18 @@ int mixer_find_request(const struct mixer *m, const char *message_id,
 }
 
 /* ---- to the Internet ------------------------------------------------------------------------- */
+
+int mixer_has_envelope(const struct mixer *m, const struct mts_apdu *apdu, bool *is_stored)
+{
+    char name[ENVELOPE_DIGEST + 1];
+    struct slice stored = SLICE_NONE;
+    int error = address_digest(apdu->raw, ENVELOPE_DIGEST, name);
+
+    if (!error)
+        error = mixer_get_row(m, MIXER_ROW_ENVELOPE, slice_str(name), &stored);
+    *is_stored = slice_present(stored);
+    return error;
+}
 
 int mixer_note_envelope(const struct mixer *m, const struct mts_apdu *apdu, const char **envelope)
 {
@@ -350,14 +362,32 @@ static int note_recipient(const struct mixer *m, const char *envelope,
     return remember(m, MIXER_ROW_RECIPIENT, names[at], &value);
 }
 
+/* Finds the recipient for those bounces of forwarded mail that cannot become a report. A forwarding
+ * mailbox would pass them on to the very address that has failed, so the postmaster is preferred.
+ * Without either, any name will do that lets a DSN in. */
+static int map_forwarder(const struct mixer *m, const char *path, struct address_result *out)
+{
+    int error = mixer_address_to_x400(m, "postmaster", ADDRESS_RECIPIENT, out);
+
+    if (error || out->rule == ADDRESS_BY_POSTMASTER || out->rule == ADDRESS_BY_ALIAS)
+        return error;
+    error = mixer_address_to_x400(m, path, ADDRESS_RECIPIENT, out);
+    if (!error && out->refusal)
+        *out = (struct address_result){.x400.address = *address_map_null_sender(m->settings->map)};
+    return error;
+}
+
 /* Stores the O/R name that the reverse path stands for now, because aliases and mappings may change
  * before the notices come. */
-static int note_sender(const struct mixer *m, const struct smtp_envelope *e)
+static int note_sender(const struct mixer *m, const struct mixer_transaction *t)
 {
+    const struct smtp_envelope *e = t->envelope;
     struct address_result back;
     struct slice name, path;
     struct buf value;
-    int error = mixer_address_to_x400(m, e->reverse_path, ADDRESS_RECIPIENT, &back);
+    int error = t->is_from_forwarder
+                    ? map_forwarder(m, e->reverse_path, &back)
+                    : mixer_address_to_x400(m, e->reverse_path, ADDRESS_RECIPIENT, &back);
 
     if (error || back.refusal || back.rule == ADDRESS_BY_NULL_SENDER)
         return error;
@@ -381,7 +411,7 @@ int mixer_note_transaction(const struct mixer *m, const char *envelope,
         return X4_ENOMEM;
     error = mixer_put_row(m, MIXER_ROW_ENVID, name, slice_str(e->envid));
     if (!error)
-        error = note_sender(m, e);
+        error = note_sender(m, t);
     for (size_t i = 0; i < 2 * e->recipient_count && !error; i++) {
         const struct smtp_recipient *r = &e->recipients[i / 2];
 

@@ -32,7 +32,8 @@ int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
 /* Sets *genuine if this name may be used in the From field. Any X.400 user can put an Internet
  * address into a domain-defined attribute, and the mail server would then sign the message for that
  * address. Such a name is therefore accepted only if the message entered X.400 as Internet mail
- * from that author, or comes from a trusted gateway. */
+ * from that author, or comes from a trusted gateway. An export is not signed, so it keeps any name.
+ */
 int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelope,
                        const struct or_name *name, bool *genuine);
 
@@ -62,6 +63,8 @@ struct mixer_sent_recipient {
 int mixer_weigh_reported(const struct mixer *m, const struct mts_report *report,
                          const struct mts_reported_recipient *result, bool *is_outdated);
 
+/* Sets *is_stored if the gateway has begun to send this APDU before. */
+int mixer_has_envelope(const struct mixer *m, const struct mts_apdu *apdu, bool *is_stored);
 int mixer_note_envelope(const struct mixer *m, const struct mts_apdu *apdu, const char **envelope);
 int mixer_note_transaction(const struct mixer *m, const char *envelope,
                            const struct mixer_transaction *transaction);

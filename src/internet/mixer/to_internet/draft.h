@@ -23,6 +23,12 @@ struct draft_body {
     struct draft_body *next;
 };
 
+/* The sender of mail whose author is on the Internet (forwarder.c). */
+struct draft_forwarder {
+    const struct or_name *name; /* NULL if the postmaster stands in */
+    const char *address;        /* NULL until draft_forwarder() has chosen it */
+};
+
 struct draft {
     const struct mixer *m;
     const struct mts_envelope *envelope; /* NULL when converting the returned content of a report */
@@ -46,6 +52,9 @@ struct draft {
     bool lacks_marking;         /* The marking still has to be written as a separate part. */
     unsigned marked_multipart;  /* the multipart that wraps the marking and the body, or 0 */
 
+    struct draft_forwarder forwarder;
+    bool is_from_forwarder; /* see struct mixer_transaction */
+    bool is_retry; /* The gateway has converted this APDU before, perhaps in an earlier release. */
     const char *message_id;
     char delimiter[32]; /* common prefix of all generated boundary lines */
     unsigned parts, multiparts, open_multiparts, depth;
@@ -149,9 +158,27 @@ struct ber_list draft_history(struct draft *d, const struct ber_list *extensions
 const char *draft_address(struct draft *d, const struct or_address *x400);
 void draft_add_person(struct draft *d, const struct ipm_or_descriptor *person);
 /* Returns true if the message entered X.400 through this gateway or a trusted gateway. Always
- * returns true for a forwarded or returned message, because its header is not relied on. */
+ * returns true for a forwarded, returned or exported message, because it is not sent as it is. */
 bool draft_is_known_mail(struct draft *d);
 void draft_people(struct draft *d, const struct draft_message *message);
+
+/* forwarder.c */
+/* Like mixer_check_foreign(). name may be NULL. */
+bool draft_is_foreign(struct draft *d, const struct or_name *name);
+/* Returns the last list that has expanded the message, or else its originator. */
+const struct or_name *draft_report_destination(struct draft *d);
+/* Returns the address that replaces a foreign sender. */
+const char *draft_forwarder(struct draft *d);
+struct draft_author {
+    struct slice name;   /* in UTF-8; may be empty */
+    const char *address; /* may be NULL */
+    bool is_unverified;
+};
+/* Adds "AUTHOR via FORWARDER <address>" to d->value. */
+void draft_add_forwarder(struct draft *d, const struct draft_author *author);
+/* A short address does not show who the sender is, so this adds it to d->value with the name from
+ * the O/R address. For any other sender, it adds nothing and returns false. */
+bool draft_add_short_sender(struct draft *d, const struct or_name *sender);
 
 /* marking.c */
 /* Rejects the message if its security labels may not be dropped. Otherwise writes SIO-Label, and
@@ -216,5 +243,5 @@ void draft_file(struct draft *d, const char *type, const char *name, const struc
 
 /* transactions.c: sends the draft. addresses has one entry per envelope recipient; recipients with
  * a NULL entry are skipped. */
-void draft_send(struct draft *d, const struct ipm_heading *heading, const char *const *addresses,
+void draft_send(struct draft *d, const struct draft_message *message, const char *const *addresses,
                 const struct mixer_mail_sink *sink);

@@ -7,6 +7,7 @@
 #include "internet/mime/entity.h"
 #include "internet/mixer/body_types.h"
 #include "internet/mixer/identifier.h"
+#include "internet/mixer/notice/sent.h"
 
 enum { IDS_MAX = 100 /* of a field: the newest */, IDS_ROOM = LIMIT_MIME_HEADER / 2 };
 
@@ -65,21 +66,48 @@ static void add_further_references(struct draft *d, const struct carried *fields
     }
 }
 
+/* Returns the Message-ID with which the message has entered X.400 at this gateway, or nothing. */
+static struct slice arrived_as(struct draft *d)
+{
+    const struct mts_envelope *e = d->envelope;
+    struct mixer_sent_mail sent;
+    struct slice field;
+
+    if (!draft_ok(d, mixer_find_mail(d->m, &e->identifier, &e->originator, &sent)))
+        return SLICE_NONE;
+    field = slice_str(sent.message_id);
+    return mime_next_id(&field);
+}
+
+/* Returns the Message-ID of the message that is being converted, or NULL. */
+static const char *own_id(struct draft *d, const struct ipm_identifier *id)
+{
+    const bool is_empty = id->user_relative_identifier.len == 0;
+    struct mixer_identified message = {id, d->envelope, &d->content, .is_retry = d->is_retry};
+    const char *text = NULL;
+
+    if (!d->envelope || d->depth)
+        return is_empty ? NULL : message_id(d, id);
+    if (is_empty) {
+        draft_ok(d, mixer_derive_message_id(d->m, d->envelope->identifier.raw, 0, &text));
+        return text;
+    }
+    message.was_internet_mail = trace_count_conversions(&d->envelope->trace) > 0;
+    if (message.was_internet_mail)
+        message.arrived_as = arrived_as(d);
+    return !d->error && draft_ok(d, mixer_own_id_to_internet(d->m, &message, &text)) ? text : NULL;
+}
+
 static void put_ids(struct draft *d, const struct draft_message *message)
 {
     const struct ipm_heading *h = message->ipm.heading;
     struct slice references = carried_find(&message->fields, "references");
-    const char *own = NULL, *answered;
+    const char *own, *answered;
 
     learn_ids(d, carried_find(&message->fields, "message-id"));
     learn_ids(d, carried_find(&message->fields, "in-reply-to"));
     learn_ids(d, references);
-    /* An empty identifier would give many messages the same Message-ID, and mail stores drop those
-     * as duplicates. So one is made up instead. */
-    if (h->this_ipm.user_relative_identifier.len)
-        own = message_id(d, &h->this_ipm);
-    else if (d->envelope && !d->depth)
-        draft_ok(d, mixer_derive_message_id(d->m, d->envelope->identifier.raw, 0, &own));
+    own = own_id(d, &h->this_ipm);
     if (!d->depth)
         d->message_id = own;
     draft_field(d, "Message-ID", own);

@@ -6,6 +6,7 @@
 #include "internet/mixer/to_internet/message.h"
 
 #include "internet/mixer/notice/notice.h"
+#include "internet/mixer/notice/sent.h"
 #include "internet/mixer/outcome.h"
 #include "internet/mixer/to_internet/draft.h"
 #include "ipm/show/show.h"
@@ -81,7 +82,7 @@ static void convert(struct draft *d, const struct mixer_mail_sink *sink,
             mixer_outcome_set(&outcomes[i], MIXER_PASSED, d->marking.words);
     }
     if (draft_ok(d, X4_OK))
-        draft_send(d, message.ipm.heading, addresses, sink);
+        draft_send(d, &message, addresses, sink);
 }
 
 int mixer_message_to_internet(const struct mixer *m, const struct mixer_object *object,
@@ -91,7 +92,8 @@ int mixer_message_to_internet(const struct mixer *m, const struct mixer_object *
     struct draft d;
 
     draft_init(&d, m, envelope, object->content);
-    convert(&d, sink, outcomes);
+    if (draft_ok(&d, mixer_has_envelope(m, object->apdu, &d.is_retry)))
+        convert(&d, sink, outcomes);
     draft_free(&d);
     if (d.refusal.fate != MIXER_FAILED)
         return d.error;

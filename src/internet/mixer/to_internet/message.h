@@ -25,6 +25,10 @@ int mixer_check_envelope(const struct mixer *m, const struct mts_envelope *envel
 int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
                     const struct ber_list *extensions, struct buf *header);
 
+/* Sets *is_foreign if rewrite-senders forbids sending a message from this name (forwarder.c). */
+int mixer_check_foreign(const struct mixer *m, const struct mts_envelope *envelope,
+                        const struct or_name *name, bool *is_foreign);
+
 /* Appends a sender's mailbox, and sets *address to the Internet address. If the sender has no
  * Internet address, *address is NULL, and any display name is appended as an empty group. */
 int mixer_add_descriptor(const struct mixer *m, const struct ipm_or_descriptor *descriptor,

@@ -185,7 +185,7 @@ bool draft_is_known_mail(struct draft *d)
     struct mixer_sent_mail sent;
     bool trusted = false;
 
-    if (!d->envelope || d->depth)
+    if (!d->envelope || d->depth || d->m->is_export)
         return true;
     if (!draft_ok(d, address_check_trusted(d->m->settings->map, &d->envelope->originator.address,
                                            &trusted)) ||
@@ -225,7 +225,8 @@ static void put_senders(struct draft *d, const struct draft_message *message, co
     take_names(d, carried_find(&message->fields, has_authors ? "Sender" : "From"));
     if (has_authors && !address && is_author(heading, sender))
         sender = &nobody; /* whose name must not stand before the address of the envelope */
-    add_person(d, sender, address ? address : otherwise);
+    if (sender->free_form_name.len || !draft_add_short_sender(d, sender->formal_name))
+        add_person(d, sender, address ? address : otherwise);
     draft_built(d, has_authors ? "Sender" : "From");
 }
 
@@ -276,13 +277,86 @@ static bool answers_go_to_authors(const struct ipm_heading *h)
     return same == h->reply_recipients.count;
 }
 
+/* Returns the first author whose address may not be in From (forwarder.c), or NULL. An author
+ * without any address would be written with the address of the envelope, or as a group. */
+static const struct ipm_or_descriptor *foreign_author(struct draft *d, const struct ipm_heading *h)
+{
+    const struct ipm_or_descriptor *sender = h->originator ? h->originator : &nobody;
+    bool has_own_author = false;
+
+    BER_FOR(const struct ipm_or_descriptor, author, h->authorizing_users) {
+        if (draft_is_foreign(d, author->formal_name))
+            return author;
+        has_own_author |= address_as(d, formal_name(author), ADDRESS_ORIGINATOR) != NULL;
+    }
+    if (has_own_author)
+        return NULL;
+    if (address_as(d, formal_name(sender), ADDRESS_ORIGINATOR))
+        return draft_is_foreign(d, sender->formal_name) ? sender : NULL;
+    if (trace_count_conversions(&d->envelope->trace) ||
+        draft_is_foreign(d, &d->envelope->originator))
+        return sender;
+    return NULL;
+}
+
+/* Returns the author in whose place the forwarder sends the mail, or NULL. An unverified author is
+ * normally replaced by the envelope's originator instead. */
+static const struct ipm_or_descriptor *replaced_author(struct draft *d, const struct ipm_heading *h,
+                                                       const struct ipm_or_descriptor *unverified)
+{
+    if (!d->m->settings->rewrites_senders)
+        return NULL;
+    if (unverified)
+        return draft_is_foreign(d, &d->envelope->originator) ? unverified : NULL;
+    return foreign_author(d, h);
+}
+
+/* Writes the forwarder as From, and makes sure that replies still go where they would have gone. */
+static void put_forwarder(struct draft *d, const struct draft_message *message,
+                          const struct ipm_or_descriptor *author, bool is_unverified)
+{
+    const struct ipm_heading *h = message->ipm.heading;
+    const struct slice from = carried_find(&message->fields, "From");
+    const struct slice reply_to = carried_find(&message->fields, "Reply-To");
+    const char *address = draft_address(d, formal_name(author));
+    const char *submitter = draft_address(d, &d->envelope->originator.address);
+    struct draft_author shown = {.address = address, .is_unverified = is_unverified};
+
+    take_names(d, from);
+    shown.name = ipm_exact_name(author, &d->mailboxes, d->m->arena);
+    if (!address && !shown.name.len)
+        shown.address = submitter;
+    draft_add_forwarder(d, &shown);
+    draft_built(d, "From");
+
+    take_names(d, reply_to.len ? reply_to : from);
+    add_reachable(d, &h->reply_recipients, ADDRESS_HEADING);
+    add_downgraded(d, reply_to);
+    take_names(d, from);
+    if (!d->value.len)
+        add_reachable(d, &h->authorizing_users, ADDRESS_HEADING);
+    if (!d->value.len && address)
+        add_person(d, author, address);
+    if (!d->value.len)
+        add_downgraded(d, from);
+    if (!d->value.len)
+        add_person(d, author, submitter);
+    draft_built(d, "Reply-To");
+}
+
 static void put_origin(struct draft *d, const struct draft_message *message, bool outermost)
 {
     const struct ipm_heading *heading = message->ipm.heading;
     const struct ipm_or_descriptor *unverified = outermost ? unverified_author(d, heading) : NULL;
     const struct slice reply_to = carried_find(&message->fields, "Reply-To");
     const char *submitter = outermost ? submitter_of(d) : NULL;
+    const struct ipm_or_descriptor *replaced =
+        outermost ? replaced_author(d, heading, unverified) : NULL;
 
+    if (replaced) {
+        put_forwarder(d, message, replaced, unverified != NULL);
+        return;
+    }
     if (unverified) {
         add_person(d, &nobody, submitter);
         draft_built(d, "From");

@@ -166,21 +166,46 @@ static const char *path_of(struct draft *d, const struct or_name *name, const ch
     return result.internet.len ? (const char *)result.internet.p : "";
 }
 
-static struct smtp_envelope envelope_of(struct draft *d, const char *originator)
+static bool is_automatic_reply(const struct draft_message *message, const char *originator)
+{
+    return message->ipm.extensions.auto_submitted == IPM_AUTO_REPLIED ||
+           slice_starts_with_nocase(slice_str(originator), SLICE_LIT("Mailer-Daemon@"));
+}
+
+/* A bounce must never get the forwarder's address, even if it had a reverse path. Its own bounce
+ * would be forwarded in the same way, and so on for ever. */
+static const char *reverse_path_of(struct draft *d, const struct draft_message *message,
+                                   const char *originator)
+{
+    const struct or_name *destination = draft_report_destination(d);
+    const char *path;
+
+    if (!originator[0])
+        return originator;
+    path = path_of(d, destination, NULL);
+    if (!path) {
+        destination = &d->envelope->originator;
+        path = originator;
+    }
+    if (!draft_is_foreign(d, destination))
+        return path;
+    if (is_automatic_reply(message, originator))
+        return "";
+    d->is_from_forwarder = true;
+    return draft_forwarder(d);
+}
+
+static struct smtp_envelope envelope_of(struct draft *d, const char *reverse_path)
 {
     const struct mts_envelope *e = d->envelope;
-    const struct ber_list lists = draft_history(d, &e->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
     struct smtp_envelope made = {
-        .reverse_path = originator,
+        .reverse_path = reverse_path,
         .ret = ber_bit(&e->indicators, MTS_CONTENT_RETURN_REQUEST) ? SMTP_RET_FULL : SMTP_RET_HDRS,
         .has_priority = e->priority == MTS_URGENT || e->priority == MTS_NON_URGENT,
     };
 
     if (made.has_priority)
         made.priority = e->priority == MTS_URGENT ? MT_URGENT : -MT_URGENT;
-    if (lists.count && originator[0]) /* reports go to the last list */
-        made.reverse_path = path_of(
-            d, &BER_ITEM(lists, struct mts_dl_expansion, lists.count - 1)->name, originator);
     draft_ok(d, mixer_envelope_id(d->m, &e->identifier, &made.envid));
     return made;
 }
@@ -193,6 +218,10 @@ static void send_next(struct draft *d, struct copies *copies, struct smtp_envelo
     const size_t max = first->bcc ? 1 : LIMIT_SMTP_RECIPIENTS;
     struct smtp_recipient recipients[LIMIT_SMTP_RECIPIENTS];
     size_t covers[LIMIT_SMTP_RECIPIENTS], n = 0;
+    const struct mixer_transaction transaction = {.envelope = &envelope,
+                                                  .covers = covers,
+                                                  .message_id = d->message_id,
+                                                  .is_from_forwarder = d->is_from_forwarder};
     struct buf fields;
 
     envelope.smtputf8 = !text_is_ascii(slice_str(envelope.reverse_path));
@@ -213,20 +242,19 @@ static void send_next(struct draft *d, struct copies *copies, struct smtp_envelo
         mime_put_field(&fields, "Disposition-Notification-To", slice_str(copies->originator));
     d->error = fields.error;
     if (!d->error)
-        d->error = sink->begin(sink->ctx, &(struct mixer_transaction){.envelope = &envelope,
-                                                                      .covers = covers,
-                                                                      .message_id = d->message_id});
+        d->error = sink->begin(sink->ctx, &transaction);
     if (!draft_write(d, buf_view(&fields), sink))
         d->error = sink->end(sink->ctx, true);
     buf_free(&fields);
 }
 
-void draft_send(struct draft *d, const struct ipm_heading *heading, const char *const *addresses,
+void draft_send(struct draft *d, const struct draft_message *message, const char *const *addresses,
                 const struct mixer_mail_sink *sink)
 {
     const size_t count = d->envelope->recipients.count;
     struct copies copies = {.originator = path_of(d, &d->envelope->originator, "")};
-    const struct smtp_envelope envelope = envelope_of(d, copies.originator);
+    const struct smtp_envelope envelope =
+        envelope_of(d, reverse_path_of(d, message, copies.originator));
 
     copies.items = draft_array(d, count, sizeof(*copies.items));
     if (!copies.items)
@@ -235,7 +263,7 @@ void draft_send(struct draft *d, const struct ipm_heading *heading, const char *
         if (addresses[i])
             copies.items[copies.count++] = copy_for(d, i, addresses[i]);
     }
-    sort_into_kinds(d, &copies, heading);
+    sort_into_kinds(d, &copies, message->ipm.heading);
     d->sending = true;
     while (copies.count && !d->error)
         send_next(d, &copies, envelope, sink);
