@@ -48,6 +48,8 @@ enum impact_kind {
     IMPACT_MAIL_STOPPED,
     IMPACT_MAIL_DIVERTED,
     IMPACT_MATCHES_NOTHING,
+    IMPACT_BOUNCES_OFF_SITE,
+    IMPACT_SENDER_REJECTED,
     IMPACT_KINDS
 };
 
@@ -172,6 +174,8 @@ impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
 impact_check_fn impact_check_swim_targets, impact_check_swim_kinds; /* aftn.c */
 impact_check_fn impact_check_patterns;                              /* spelling.c */
 impact_check_fn impact_check_stations;                              /* stations.c */
+/* internet_senders.c */
+impact_check_fn impact_check_internet_senders, impact_check_alias_domain;
 /* These checks are called once, after all changed objects have been checked. */
 void impact_check_lost_addresses(struct impact *h);
 void impact_check_control_positions(struct impact *h);

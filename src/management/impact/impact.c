@@ -95,6 +95,11 @@ static const struct {
     [IMPACT_MATCHES_NOTHING] = {"matches-nothing", "rules or addresses match no mail",
                                 RECIPIENTS | OF(GATEWAY), impact_check_patterns,
                                 .is_advisory = true},
+    [IMPACT_BOUNCES_OFF_SITE] = {"bounces-off-site", "aliases may send bounces off site", OF(ALIAS),
+                                 impact_check_alias_domain, .is_advisory = true},
+    [IMPACT_SENDER_REJECTED] = {"sender-rejected", "senders may be rejected on the Internet",
+                                RECIPIENTS | OF(SERVER) | OF(RULE), impact_check_internet_senders,
+                                .is_advisory = true},
 };
 
 /* ---- helpers for the checks ------------------------------------------------------------------ */
