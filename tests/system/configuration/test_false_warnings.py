@@ -22,8 +22,8 @@ CHANGE = re.compile(r'^x400ctl (?:add|apply|delete|import|leave|member|rename|se
                     r'user (?:listen|password)|aftn (?:import|route|setup|user)|swim setup)\b.*', re.M)
 # The pages of each site, in the order in which a reader follows them.
 OFFICE = ('first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'statistics', 'folders',
-          'exchange', 'partner-changes', 'gateway', 'tls', 'terminals', 'stored-mail', 'cluster-maintenance',
-          'programs', 'monitoring', 'rules')
+          'exchange', 'partner-changes', 'gateway', 'gateway-hosted', 'tls', 'terminals', 'stored-mail',
+          'cluster-maintenance', 'programs', 'monitoring', 'rules')
 CENTRE = ('aftn', 'aftn-routes', 'gateway-move')
 SWIM_CENTRE = ('swim',)
 # With these two commands somebody does lose something, and the guide goes on to deal with that.
@@ -154,7 +154,8 @@ FIXES = {
     'tracking-retention': ('server', '7d'), 'two-way-alternate': ('connector', 'true'),
 }
 # The advice for these is conditional, because they can cost somebody something.
-OTHER_FIXES = {'conformance', 'default-kind', 'drop-labels-up-to', 'remote-mta-password', 'target'}
+OTHER_FIXES = {'conformance', 'default-kind', 'direction', 'drop-labels-up-to', 'remote-mta-password',
+               'target'}
 
 
 def recommended_attributes():

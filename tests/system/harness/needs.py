@@ -6,6 +6,7 @@ A test says so with @pytest.mark.needs('postfix', ...), or by using a fixture th
 description of the need."""
 import collections
 import functools
+import importlib.util
 import os
 import pathlib
 import shutil
@@ -51,6 +52,8 @@ NEEDS = {
     'postgresql': Need('root, and the PostgreSQL server', lambda: is_root() and postgresql.BIN),
     'pgbouncer': Need('PgBouncer', lambda: installed('pgbouncer')),
     'postfix': Need('root, and Postfix', lambda: is_root() and postfix.MASTER.exists()),
+    'dkim': Need('OpenDKIM and dkimpy', lambda: installed('/usr/sbin/opendkim', '/usr/sbin/opendkim-genkey')
+                 and importlib.util.find_spec('dkim')),
     'pacemaker': Need('Pacemaker', lambda: installed('corosync', 'pacemakerd', 'crm_mon', 'crm', 'modprobe',
                                                      'mkfs.ext4', 'losetup', 'fuser', 'corosync-qdevice',
                                                      'corosync-qnetd')),
