@@ -200,7 +200,8 @@ def test_every_page_is_listed_and_followed():
     assert pages - set(PAGES) == {'ideas', 'cluster', 'cluster-active', 'cluster-maintenance', 'gateway',
                                   'aftn', 'aftn-routes', 'container', 'ldap', 'stored-mail', 'provider',
                                   'statistics', 'partner-changes', 'ansible', 'troubleshooting', 'swim',
-                                  'programs', 'gateway-move', 'rules', 'folder-access', 'second-site'}
+                                  'programs', 'gateway-move', 'rules', 'folder-access', 'second-site',
+                                  'gateway-hosted'}
 
 
 @pytest.mark.parametrize('page', ['cluster', 'cluster-active', 'gateway', 'gateway-move', 'second-site',

@@ -387,6 +387,7 @@ static void every_source_knows_identifiers(void **state)
     assert_everywhere("message-id=147", 2);
     assert_everywhere("message-id:\"147 of G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB\"", 1);
     assert_everywhere("message-id:<147*/S=Jim/O=London/PRMD=ACME/C=GB/@MHS>", 1);
+    assert_everywhere("message-id:<147*/S=Jim/O=London/PRMD=ACME/C=GB/@abcdefgh23456777.MHS>", 1);
     assert_everywhere("message-id:\"<147*/C=GB/ADMD= /PRMD=ACME/O=London/S=Jim/@MHS>\"", 1);
     assert_everywhere("message-id:<2@host>", 0);
 }
