@@ -112,6 +112,9 @@ void impact_check_internet_senders(struct impact *h, const struct conf_object *b
 
     if (!after || !next_plain_gateway(h, NULL))
         return;
+    /* A disabled list passes nothing on. It may be a list of blocked senders. */
+    if (after->class_->id == CONF_LIST && !conf_bool(after, "enabled"))
+        return;
     /* A contact without an address of its own is only an entry in the address book. */
     if (is_contact && conf_count(after, "addresses") == 0)
         return;
