@@ -195,6 +195,7 @@ class RandomSite:
 
 def check(change, answer, before, after):
     kinds = {warning['kind'] for warning in answer.get('harms', []) + answer.get('advisories', [])}
+    kinds -= {'sender-rejected', 'bounces-off-site'}  # These are about outbound mail, and announce no loss.
     if change in RandomSite.ACCIDENTS:
         lost = {mail: (places, after.get(mail)) for mail, places in before.items()
                 if not places <= after.get(mail, set())}
