@@ -4,6 +4,7 @@ import time
 
 import pytest
 from harness import apdu
+from harness.api import Api
 from harness.apdu import FOR_DELIVERY, To, extension, extensions, orname, utc
 from harness.ber import bits, decode, integer, tlv
 from harness.received import DELIVERED, address
@@ -326,6 +327,20 @@ def test_a_member_behind_1984_is_not_counted_on(bed):
     one.send([bed.user('team')])
     reports, [_], [] = bed.outcome()
     assert failures(reports) == {CIRCLE}
+
+
+@pytest.mark.parametrize('way', ['member', 'deputy'])
+def test_nor_is_one_whose_address_has_no_1984_form(bed, way):
+    there = bed.lands[1]
+    address = f'/UA-ID=42/PRMD={there.prmd}/ADMD= /C={there.country}/'
+    team = team_of(bed, 'ann', address if way == 'member' else 'bob')
+    one, _, _ = start(bed, team | {bed.connector(2): {'conformance': '1984'}},
+                      ann={'deputy': 'team'}, bob={'deputy': address})
+    one.send([bed.user('team')])
+    reports, [], [] = bed.outcome()
+    assert CIRCLE in failures(reports) and len(failures(reports)) == 2
+    route = Api(bed.iut).get('/v1/route', address=bed.user('team'), forecast=1)
+    assert route['forecast']['totals']['bounced'] == 2
 
 
 def send_back(tester, got, to, keeps_histories=False, shows_loop=True):

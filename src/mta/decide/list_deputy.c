@@ -178,6 +178,8 @@ static enum taker follow_mailbox(struct search *s, const struct mta_party *membe
     }
     if (f.route.list)
         return visit_later(s, directory_find(mta_directory(w->mta), f.route.list));
+    if (f.route.needs_1988) /* judge_elsewhere() counts no member behind 1984 P1. */
+        return NOBODY;
     /* A mail rule may yet redirect this member's copy, so the answer must not be final. */
     if (f.route.mailbox || f.route.no_route)
         return has_redirect_rules(w) ? ELSEWHERE : HERE;

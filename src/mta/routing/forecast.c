@@ -182,8 +182,8 @@ static const char *destination_of(const struct mta_route_explained *route)
 
 static void end_branch(struct walk *w, const struct branch *b, const struct mta_route_resolved *r)
 {
-    if (b->question.is_copy &&
-        r->obstacle == MTA_OBSTACLE_LOOP) /* It has come back to a recipient. */
+    /* A copy that has come back to a recipient ends without a report. */
+    if (b->question.is_copy && r->obstacle == MTA_OBSTACLE_LOOP)
         return;
     if (r->route.mailbox && !r->route.no_route && !is_new(w, b, "mailbox", r->route.mailbox))
         return;
@@ -218,6 +218,8 @@ static bool is_taker(struct walk *w, struct taker_search *s, struct mta_route_qu
 
     if (!is_ok(w, mta_route_resolve_with_rules(w->lookups, question, w->arena, &r)))
         return true;
+    if (r.route.needs_1988)
+        return false;
     if (r.route.chosen >= 0)
         return !mta_describe_next_hop(w->lookups->mta, destination_of(&r.route), &hop) ||
                !hop.to_1984;
