@@ -7,6 +7,7 @@ import pytest
 from commands.terminal import at_terminal
 from harness import amhs, apdu
 from harness.aftn import Message
+from harness.api import Api
 from harness.apdu import FOR_DELIVERY, To, extension, extensions, orname, utc
 from harness.ber import bits, integer, tlv
 from harness.mta import wait_for
@@ -374,10 +375,16 @@ def test_the_default_quota_does_not_stop_distress(bed, way):
     def stored_after(priority, text):
         one.send([to], URGENT, ALTERNATE_ALLOWED, content=ipm(amhs.basic_part(Message(text, priority))))
         return len(bed.iut.messages('desk'))
+
+    def obstacle(priority):
+        route = Api(bed.iut).get('/v1/route', address=bed.user('desk'), **{'ats-priority': priority})
+        return route.get('obstacle')
     assert stored_after('FF', 'PLAN') == 1
     assert stored_after('SS', 'MAYDAY') == 2
+    assert (obstacle('FF'), obstacle('SS')) == ('full', None)
     bed.iut.ctl('set', 'desk', 'size-quota=1')
     assert stored_after('SS', 'MAYDAY AGAIN') == 2
+    assert obstacle('SS') == 'full'
 
 
 def test_a_redirection_by_a_rule_is_not_attributed_to_a_deputy(bed):

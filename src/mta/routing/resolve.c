@@ -365,6 +365,12 @@ static int test_originator(struct resolution *r, const struct mta_route_question
     return r->out->route.no_route ? X4_OK : end_at(r, MTA_OBSTACLE_OTHER, MTA_ORIGINATOR_REFUSED);
 }
 
+/* As in real mail, a message from the Internet cannot claim to be a distress message. */
+static bool is_distress_traffic(const struct mta *mta, const struct mta_route_question *q)
+{
+    return q->is_distress && !(q->from && mta_is_internet_source(mta, q->from));
+}
+
 /* Sets no_route in the result if the message fails for all recipients. */
 static int test_message(struct resolution *r)
 {
@@ -448,6 +454,7 @@ int mta_route_resolve_with_rules(struct mta_lookups *lookups, struct mta_route_q
     int error;
 
     clear_result(out);
+    lookups->ignores_default_quota = is_distress_traffic(lookups->mta, &question);
     if (rules && !question.is_rule_copy) {
         out->rules = arena_array(arena, rules->count, sizeof(*out->rules));
         if (!out->rules)
