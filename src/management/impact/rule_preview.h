@@ -115,9 +115,8 @@ const char *rule_fill_wildcards(struct rule_trial *t, struct slice pattern, cons
 
 /* rule_samples.c */
 void rule_choose_parties(struct rule_trial *t);
-/* Makes up a sender behind the connector. Returns false if no mail is routed to the connector; the
- * address is then arbitrary. */
-bool rule_sample_connector(struct impact *h, const struct conf_object *connector,
+/* Makes up a sender behind the connector, from among its originators if it has any. */
+void rule_sample_connector(struct impact *h, const struct conf_object *connector,
                            struct arena *arena, struct rule_party *out);
 /* Returns true if a value of the term matches, without regard to the term's negation. If value is
  * not NULL, only that value is tested. */

@@ -146,8 +146,9 @@ static const char *aftn_example(const struct directory *directory, const char *p
                   : arena_printf(arena, "OU1=%s; O=AFTN; P=%.2s; A=ICAO; C=XX", letters, letters);
 }
 
-bool rule_sample_connector(struct impact *h, const struct conf_object *connector,
-                           struct arena *arena, struct rule_party *out)
+/* Returns false if no mail is routed to the connector; the address is then arbitrary. */
+static bool sample_recipient(struct impact *h, const struct conf_object *connector,
+                             struct arena *arena, struct rule_party *out)
 {
     const struct directory *directory = h->after->directory;
     const struct conf_object *gateway = conf_gateway_behind(directory, connector);
@@ -166,6 +167,35 @@ bool rule_sample_connector(struct impact *h, const struct conf_object *connector
         return true;
     h->is_out_of_memory |= !parse(stranger, arena, &out->address);
     return false;
+}
+
+static bool refuses_originator(struct impact *h, const struct conf_object *connector,
+                               const struct or_address *address)
+{
+    struct conf_sender memory = {.key = NULL};
+    const int found =
+        conf_has_sender(h->after->directory, connector, "originators", address, &memory);
+
+    conf_sender_free(&memory);
+    h->is_out_of_memory |= found < 0;
+    return found == 0;
+}
+
+/* Mail from a sender whom the connector refuses would bounce before it meets any rule. */
+void rule_sample_connector(struct impact *h, const struct conf_object *connector,
+                           struct arena *arena, struct rule_party *out)
+{
+    const struct directory *directory = h->after->directory;
+    const struct conf_object *named;
+    const char *item;
+
+    sample_recipient(h, connector, arena, out);
+    if (!conf_count(connector, "originators") || !refuses_originator(h, connector, &out->address))
+        return;
+    item = conf_item(connector, "originators", 0);
+    named = conf_party_recipient(directory, connector, item);
+    parse_example(named ? conf_recipient_address(named) : space_example(item, arena), arena,
+                  &out->address);
 }
 
 /* Mail from a remote address usually arrives on the connector that leads there. */
@@ -256,20 +286,30 @@ static void add_address(struct rule_trial *t, struct rule_side *side, const char
     }
 }
 
-static void add_object(struct rule_trial *t, struct rule_side *side, const struct conf_object *o,
-                       bool is_named)
+static void add_connector(struct rule_trial *t, struct rule_side *side,
+                          const struct conf_object *connector, bool is_named)
 {
     struct rule_party party;
 
+    if (side == &t->senders)
+        rule_sample_connector(t->impact, connector, &t->arena, &party);
+    else if (!sample_recipient(t->impact, connector, &t->arena, &party))
+        return;
+    party.is_named = is_named;
+    add(t, side, party);
+}
+
+static void add_object(struct rule_trial *t, struct rule_side *side, const struct conf_object *o,
+                       bool is_named)
+{
     if (o->class_->id == CONF_CONTACT) {
         add_address(t, side, conf_dn_leaf(o->dn), conf_recipient_address(o));
         if (conf_count(o, "addresses"))
             add_address(t, side, conf_dn_leaf(o->dn), conf_item(o, "addresses", 0));
     } else if (o->class_->id != CONF_CONNECTOR) {
         add_local(t, side, o, is_named);
-    } else if (rule_sample_connector(t->impact, o, &t->arena, &party) || side == &t->senders) {
-        party.is_named = is_named;
-        add(t, side, party);
+    } else {
+        add_connector(t, side, o, is_named);
     }
 }
 

@@ -207,6 +207,17 @@ def test_targets_that_partners_cannot_reach(mta):
     assert 'the rule Only rejects it' in warnings(mta, 'set', 'ann', 'deputy=bob')
 
 
+@pytest.mark.parametrize('originator', [PARIS.user('luc'), 'P=ROMA; A= ; C=IT', 'bob'])
+def test_the_sender_behind_a_connector_is_one_of_its_originators(mta, originator):
+    mta.ctl('set', 'Paris', f'originators={originator}')
+    preview, warning = dry_run(mta, 'connector:Paris')
+    assert preview['examples'] and warning == ''
+    mta.ctl('set', 'cy', 'accept-from=ann')
+    assert 'arrives on the connector Paris will not reach' in warnings(mta, 'set', 'ann', 'deputy=cy')
+    mta.ctl('add', 'rule', 'Only', 'connector:Paris -to:ann', '--reject')
+    assert 'the rule Only rejects it' in warnings(mta, 'set', 'ann', 'deputy=bob')
+
+
 def test_route_follows_lists_and_the_relay_policy(mta):
     mta.ctl('set', 'ann', f'deputy={OUTSIDE}')
     status, out, _ = mta.run('route', 'ann', *FROM_PARIS)

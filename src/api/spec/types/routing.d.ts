@@ -108,7 +108,7 @@ declare namespace Api {
     unknown?: boolean;
     /**
      * Why routing failed, if the address is not the cause. `restricted` means that the sender or
-     * message size is not allowed.
+     * message size is not allowed. Absent for other causes, which only `no-route` describes.
      */
     obstacle?: 'restricted' | 'disabled' | 'full' | 'circle' | 'empty-list' | 'relay-denied';
     /** Only with the parameter `forecast`. */
