@@ -65,11 +65,3 @@ def test_guide_can_be_followed(tmp_path):
             assert machine.property('x400gw', 'Result') == 'success'
         finally:
             print(machine.run('journalctl', '--no-pager', '-n', '80').stdout)
-
-
-def test_the_tests_that_the_readme_names_exist():
-    tests = postfix.ROOT / 'tests'
-    source = ''.join(path.read_text(errors='replace')
-                     for pattern in ('unit/*/*.c', '**/test_*.py') for path in tests.glob(pattern))
-    named = set(re.findall(r'`(\w+)`(?:,| \|)', (tests / 'gateway/README.md').read_text()))
-    assert named and not named - set(re.findall(r'^(?:def|static void) (\w+)\(', source, re.M))

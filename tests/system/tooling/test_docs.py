@@ -72,6 +72,14 @@ def test_pages_refer_only_to_what_exists():
     assert not found, '\n'.join(['these do not exist:', *found])
 
 
+def test_the_tests_that_the_gateway_readme_names_exist():
+    tests = ROOT / 'tests'
+    source = ''.join(path.read_text(errors='replace')
+                     for pattern in ('unit/*/*.c', '**/test_*.py') for path in tests.glob(pattern))
+    named = set(re.findall(r'`(\w+)`(?:,| \|)', (tests / 'gateway/README.md').read_text()))
+    assert named and not named - set(re.findall(r'^(?:def|static void) (\w+)\(', source, re.M))
+
+
 def test_no_page_has_the_marks_of_a_merge():
     pages = [page for pattern in ('*.md', 'docs/**/*.md', 'man/*') for page in ROOT.glob(pattern)]
     assert pages and not [page for page in pages if re.search(r'^[<>]{7} ', page.read_text(), re.M)]
