@@ -56,6 +56,8 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_LOOK},
     {"backup", ONCE, backup_is_old,
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_SOON},
+    {"standby-copy", ONCE, standby_copy_is_overdue,
+        ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_LOOK},
     {"source", ONCE, source_is_behind,
         ALERT_WARNING,  AT_ONCE,     BY_SUCCESS,   UNDIRECTED, ATTENTION_LOOK},
     {"no-users-stack", ONCE, users_have_no_stack,

@@ -70,8 +70,7 @@ const char *control_backup_failure_key(const struct control *c, char key[CONTROL
     return key;
 }
 
-/* The text may quote damaged data or be cut within a character, which JSON would not accept. */
-static void copy_as_ascii(char to[CONTROL_TEXT], const char *text)
+void control_copy_backup_reason(char to[CONTROL_TEXT], const char *text)
 {
     snprintf(to, CONTROL_TEXT, "%s", text);
     for (; *to; to++) {
@@ -97,7 +96,7 @@ static void record_failure(struct control *c, const char *reason, bool is_store_
 
     failure->is_known = true;
     failure->is_store_only = is_store_only && !has_site_failed;
-    copy_as_ascii(failure->reason, *reason ? reason : "no reason was given");
+    control_copy_backup_reason(failure->reason, *reason ? reason : "no reason was given");
     mta_note_save(control_mta(c), SLICE_LIT(BACKUP_NOTES),
                   slice_str(control_backup_failure_key(c, key)), INT64_MAX, failure_json(failure));
 }
@@ -176,10 +175,10 @@ static void compacted(void *ctx, int result)
         return;
     }
     if (result)
-        copy_as_ascii(c->backup.problem, problem);
+        control_copy_backup_reason(c->backup.problem, problem);
     c->backup.is_damaged = result == X4_EDAMAGED;
     if (c->backup.is_damaged) {
-        copy_as_ascii(c->backup_failure.damage, problem);
+        control_copy_backup_reason(c->backup_failure.damage, problem);
         record_failure(c, problem, true);
     }
     send_backup(b);
@@ -263,7 +262,7 @@ void control_fail_backup(void *ctx, const struct admin_query *query, struct admi
     struct control *c = ctx;
 
     if (admin_query_flag(query, "damaged"))
-        copy_as_ascii(c->backup_failure.damage, "x400d --check failed");
+        control_copy_backup_reason(c->backup_failure.damage, "x400d --check failed");
     record_failure(c, admin_query_text(query, "reason"), admin_query_flag(query, "store-only"));
     admin_reply_json(reply, failure_json(&c->backup_failure));
 }

@@ -25,3 +25,6 @@ void control_advise_on_entry(const struct store_delivery *entry, FILE *to);
 /* Returns the key of the note that records this node's backup failure. The result may point into
  * key. */
 const char *control_backup_failure_key(const struct control *c, char key[CONTROL_TEXT]);
+/* Copies the reason for a failure as one line of ASCII. The text may quote damaged data or be cut
+ * within a character, which JSON would not accept. */
+void control_copy_backup_reason(char to[CONTROL_TEXT], const char *text);

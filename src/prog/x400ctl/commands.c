@@ -203,6 +203,7 @@ const struct command commands[] = {
       {"complete", NULL, "only record that the partial backup in FILE is now complete"},
       {"failed", "TEXT", "only raise an alert that the backup failed for this reason"},
       {"damaged", NULL, "with --failed: raise a critical alert that the store is damaged"},
+      {"copy-alarm", "DURATION", "only report a copy to the standby; the next is overdue after this"},
       {"raw", NULL, "copy the store's files as they are, without checking or compacting them"}},
      .group = GROUP_MAINTENANCE},
     {"support-bundle", "[FILE]", cmd_support_bundle,

@@ -167,6 +167,7 @@ static void ask_about_mail(void)
     ask("POST /v1/backup/prepare", NULL, is_cluster() ? 501 : 200);
     post("/v1/certificates/reload", NULL);
     ask("POST /v1/backup/failed?reason=test", NULL, 200);
+    ask("POST /v1/backup/copy?alarm=900", NULL, 200);
     ask("POST /v1/backup/complete", NULL, is_cluster() ? 200 : 404);
     ask("GET /v1/backup", NULL, is_cluster() ? 501 : 200);
 }

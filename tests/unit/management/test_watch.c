@@ -563,6 +563,50 @@ static void test_a_clock_that_was_ahead_does_not_silence_the_backup_alert(void *
     assert_attention("soon backup 1");
 }
 
+static void report_copy(int alarm_s, const char *failure)
+{
+    ask(control_backend.report_copy,
+        json_pack("{s:i, s:s*}", "alarm", alarm_s, "failure", failure));
+}
+
+static void test_only_a_copy_that_keeps_failing_raises_an_alert(void **state)
+{
+    (void)state;
+    start("enabled: false", "");
+    report_copy(900, NULL);
+    for (int i = 0; i < 2; i++) {
+        pair_advance(p, 6 * MINUTE);
+        report_copy(900, "no route to host");
+        assert_attention("");
+    }
+    pair_advance(p, 4 * MINUTE);
+    assert_attention("look standby-copy 1");
+    report_copy(900, "no route to host");
+    control_free(&control);
+    watch();
+    assert_attention("look standby-copy 1");
+    report_copy(900, NULL);
+    pair_advance(p, 14 * MINUTE);
+    assert_attention("");
+}
+
+static void test_a_copy_that_no_longer_runs_raises_an_alert(void **state)
+{
+    (void)state;
+    start("enabled: false", "");
+    report_copy(900, NULL);
+    control_free(&control);
+    pair_advance(p, HOUR);
+    watch();
+    pair_advance(p, 14 * MINUTE);
+    assert_attention("");
+    pair_advance(p, 2 * MINUTE);
+    assert_attention("look standby-copy 1");
+    report_copy(0, NULL);
+    pair_advance(p, 13 * HOUR);
+    assert_attention("");
+}
+
 static void test_nothing_is_written_while_nothing_happens(void **state)
 {
     (void)state;
@@ -647,6 +691,8 @@ int main(void)
         cmocka_unit_test_teardown(test_a_missing_note_does_not_restart_the_silence, end),
         cmocka_unit_test_teardown(test_silence_counts_from_the_end_of_a_maintenance_window, end),
         cmocka_unit_test_teardown(test_what_consoles_observe_does_not_end_by_time, end),
+        cmocka_unit_test_teardown(test_only_a_copy_that_keeps_failing_raises_an_alert, end),
+        cmocka_unit_test_teardown(test_a_copy_that_no_longer_runs_raises_an_alert, end),
         cmocka_unit_test_teardown(test_a_new_store_needs_a_backup_after_a_week, end),
         cmocka_unit_test_teardown(test_a_clock_that_was_ahead_does_not_silence_the_backup_alert,
                                   end),

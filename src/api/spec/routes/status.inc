@@ -67,6 +67,11 @@ CALL(POST, "/v1/backup/failed", EVERYTHING, NONE, JSON, fail_backup, HERE(ALWAYS
             {"damaged", "boolean", "the store itself is damaged; makes the alert critical"}))
 CALL(POST, "/v1/backup/complete", EVERYTHING, NONE, JSON, complete_backup, HERE(ALWAYS),
      "Mark the latest partial backup as complete after the rest of the site has been saved")
+CALL(POST, "/v1/backup/copy", EVERYTHING, NONE, JSON, report_copy, HERE(ALWAYS),
+     "Report an attempt to copy the companion services to the standby host",
+     PARAMS({"alarm", "integer", "seconds until a successful copy is overdue; 0 or omitted: stop "
+                                 "monitoring the copies", 0, INT32_MAX},
+            {"failure", "string", "why the copy failed"}))
 CALL(POST, "/v1/backup/prepare", EVERYTHING, NONE, JSON, prepare_backup, HERE(ALWAYS),
      "Check whether a backup can start now, without changing anything", CONFIRM(PASSWORDS))
 CALL(GET, "/v1/backup/state", VIEW, NONE, JSON, backup_state, HERE(STORE),

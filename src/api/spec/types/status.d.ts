@@ -298,6 +298,9 @@ declare namespace Api {
     'GET /v1/status': { answer: Status };
     'GET /v1/backup/state': { answer: BackupState };
     'POST /v1/backup/complete': { answer: { 'time-ms': Instant; user: string; octets: Integer } };
+    'POST /v1/backup/copy': {
+      answer: { 'reported-ms': Instant; 'due-ms'?: Instant; failure?: string };
+    };
     'POST /v1/backup/failed': {
       answer: { reason: string; 'store-only': boolean; damage?: string };
     };

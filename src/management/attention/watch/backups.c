@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Alerts for overdue or failed backups and for restores, and the backup age metric (backups.h). */
+/* Alerts for overdue or failed backups, for overdue copies to a standby host and for restores, and
+ * the backup age metric (backups.h). */
 #include "management/attention/watch/backups.h"
 
 #include "base/quantity.h"
 #include "base/units.h"
 #include "management/attention/rules/rules.h"
 #include "management/common/context.h"
+#include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/storage/storage.h"
 #include "mta/core/notes.h"
@@ -20,12 +22,21 @@ enum { REPEAT_MS = 12 * HOUR_MS };
 /* A site that has never been backed up gets no alert for this long, to allow for its setup. */
 enum { SETTING_UP_DAYS = 7 };
 
+/* The note about "x400-backup copy": {reported-ms, due-ms, failure}. It has no due-ms if the copies
+ * are no longer monitored. There is one for the whole site, so that the alert also appears if the
+ * copies are not resumed after a takeover. */
+#define COPY_NOTE "copy"
+
+/* After x400d has been down, the timer gets this long to make a copy. */
+enum { FIRST_COPY_MS = 15 * MINUTE_MS };
+
 struct backup_watch {
     struct task task;
     json_t *notes;
     json_t *fetched; /* owned by the reader thread during a read */
     int64_t read_at; /* monotonic time of the next read; 0 until the first has succeeded */
     int64_t losses;  /* the last result of control_count_losses() */
+    int64_t started_at;
 };
 
 /* A member of the notes that is computed when they are read. It has the API type LastLoss. */
@@ -118,6 +129,11 @@ static void load_failure(struct control *c, const json_t *notes)
     snprintf(failure->reason, sizeof(failure->reason), "%s", x4_json_text_or(note, "reason", ""));
 }
 
+static int64_t copy_reported_ms(const json_t *notes)
+{
+    return x4_json_int(json_object_get(notes, COPY_NOTE), "reported-ms");
+}
+
 static void notes_fetched(void *ctx, int result)
 {
     struct backup_watch *w = ctx;
@@ -126,6 +142,9 @@ static void notes_fetched(void *ctx, int result)
     if (result)
         return;
     w->read_at = control_now(c) + REPEAT_MS;
+    /* The read may have begun before the latest report was stored. */
+    if (copy_reported_ms(w->fetched) < copy_reported_ms(w->notes))
+        json_object_del(w->fetched, COPY_NOTE);
     json_object_update(w->notes, w->fetched);
     load_failure(c, w->fetched);
     c->lost_span = json_object_get(w->notes, BACKUP_LOST_SPAN);
@@ -192,6 +211,7 @@ struct backup_watch *backup_watch_new(struct control *c)
     if (w && !mta_is_inquiry(control_mta(c))) {
         w->notes = task_keep(w, json_object());
         w->fetched = task_keep(w, json_object());
+        w->started_at = control_now(c);
         /* Read synchronously, so that the first answers already show a restore. */
         notes_fetched(w, (c->cluster_view ? read_shared_notes : read_notes)(control_store(c), w));
         task_wake_in(w, w->read_at ? MINUTE_MS : 0);
@@ -249,6 +269,72 @@ bool backup_has_failed(const struct subject *s, struct finding *f)
     f->fault = BACKUP_FAULT;
     f->causes[0] = DAMAGE_FAULT;
     offer(f, "command", "x400-backup save");
+    return true;
+}
+
+/* A failure never extends the time that the last successful copy has set. */
+static json_t *copy_note(const struct control *c, const struct admin_query *query)
+{
+    const json_t *last = json_object_get(c->backup_watch->notes, COPY_NOTE);
+    const int64_t last_due_ms = x4_json_int(last, "due-ms");
+    const int64_t alarm_ms = x4_json_int(query->params, "alarm") * SECOND_MS;
+    const char *failure = x4_json_text(query->params, "failure");
+    const json_int_t now_ms = mta_wall(c->p.mta);
+    json_int_t due_ms = now_ms + alarm_ms;
+    char reason[CONTROL_TEXT];
+
+    if (alarm_ms == 0)
+        return json_pack("{s:I}", "reported-ms", now_ms);
+    if (!failure)
+        return json_pack("{s:I, s:I}", "reported-ms", now_ms, "due-ms", due_ms);
+    if (last_due_ms && last_due_ms < due_ms)
+        due_ms = last_due_ms;
+    control_copy_backup_reason(reason, failure);
+    return json_pack("{s:I, s:I, s:s}", "reported-ms", now_ms, "due-ms", due_ms, "failure", reason);
+}
+
+void control_report_copy(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    json_t *note;
+
+    if (!c->backup_watch || !c->backup_watch->notes) {
+        admin_reply_error(reply, X4_ESTATE, "this x400d does not monitor backups");
+        return;
+    }
+    note = copy_note(c, query);
+    if (!note || json_object_set_new(c->backup_watch->notes, COPY_NOTE, note)) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    /* This does not wait for the commit, which a missing synchronous standby would hold up. */
+    mta_note_save(control_mta(c), SLICE_LIT(BACKUP_NOTES), SLICE_LIT(COPY_NOTE), INT64_MAX,
+                  json_incref(note));
+    admin_reply_json(reply, json_deep_copy(note));
+}
+
+bool standby_copy_is_overdue(const struct subject *s, struct finding *f)
+{
+    const struct backup_watch *w = s->c->backup_watch;
+    const json_t *note = json_object_get(w ? w->notes : NULL, COPY_NOTE);
+    const int64_t due_ms = x4_json_int(note, "due-ms");
+    const char *failure = x4_json_text(note, "failure");
+
+    if (!w || !due_ms || mta_wall(s->c->p.mta) <= due_ms)
+        return false;
+    f->headline = "The copy to the standby host is overdue";
+    f->causes[0] = "database-standby";
+    if (failure) {
+        f->text =
+            TEXT("The standby host has no recent copy of the companion services: %s", failure);
+        offer(f, "command", "journalctl -u x400-backup-copy");
+        return true;
+    }
+    f->text = TEXT("The standby host has no recent copy of the companion services, because the "
+                   "copy has not run or has not finished. If you no longer have a second site, run "
+                   "x400ctl backup - --copy-alarm 0");
+    offer(f, "command", "systemctl enable --now x400-backup-copy.timer");
+    f->is_recovering = control_now(s->c) < w->started_at + FIRST_COPY_MS;
     return true;
 }
 

@@ -4,6 +4,7 @@
  * command also warns of damaged messages, and of data that the backup leaves out. */
 #include "prog/x400ctl/config/config.h"
 
+#include "base/quantity.h"
 #include "cli/output/answer.h"
 #include "os/file/durable.h"
 #include "os/file/temporary.h"
@@ -199,11 +200,26 @@ static int back_up(struct ctl *ctl)
     return status;
 }
 
+static int report_copy(struct ctl *ctl, const char *alarm, const char *failure)
+{
+    struct request r = request_begin(ctl, "POST", "/v1/backup/copy");
+    int64_t seconds = 0;
+
+    quantity_read(alarm, "s", &seconds); /* The option has been validated. */
+    request_add_int(&r, "alarm", seconds);
+    request_add(&r, "failure", failure);
+    request_send(&r);
+    return request_end(&r);
+}
+
 int cmd_backup(struct ctl *ctl)
 {
     const char *failure = args_option(&ctl->args, "failed");
+    const char *copy_alarm = args_option(&ctl->args, "copy-alarm");
     struct request r;
 
+    if (copy_alarm)
+        return report_copy(ctl, copy_alarm, failure);
     if (failure)
         return report_failure(ctl, failure, false);
     if (!args_option(&ctl->args, "complete"))
