@@ -8,7 +8,7 @@ paths = configuration_data({
   'sysconfdir': prefix / get_option('sysconfdir'),
 })
 units = ['x400d.service', 'x400-admin.service', 'x400drop.service', 'x400drop-remote.service',
-  'x400-backup.service']
+  'x400-backup.service', 'x400-backup-copy.service']
 instance_programs = []
 demos = ['run', 'web', 'access']
 demo_files = ['common.sh', 'london.yaml', 'paris.yaml', 'berne.yaml']
@@ -53,7 +53,7 @@ values = configuration_data({'modules': ' '.join(backup_modules),
   'moduledir': meson.current_source_dir() / 'backup'})
 values.merge_from(paths)
 configure_file(input: 'backup/x400-backup.in', output: 'x400-backup', configuration: values)
-install_data('x400-backup.timer', install_dir: prefix / 'lib/systemd/system')
+install_data('x400-backup.timer', 'x400-backup-copy.timer', install_dir: prefix / 'lib/systemd/system')
 foreach name : demos + demo_files
   install_data('../examples/demo' / name, install_dir: datadir / 'x400d/demo',
     install_mode: name in demos ? 'rwxr-xr-x' : 'rw-r--r--')

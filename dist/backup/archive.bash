@@ -7,10 +7,12 @@
 #   files.tar      configuration files, keys and certificates, all as regular files
 #   links          those of them that were symbolic links: pairs of path and target, each ending in NUL;
 #                  archives of release 0.4.0 do not have this member
-#   x400d.backup   the store, as from "x400ctl backup"; for PostgreSQL, a dump in the custom format
+#   x400d.backup   the store, as from "x400ctl backup"; for PostgreSQL, a dump in the custom format, which
+#                  is compressed with zstd; by pg_dump itself up to release 0.7.0, or if zstd is missing
 #   UNIT.tar       the state directory of a companion service, without its database
 #   UNIT.backup    the database of a gateway
 #   UNIT.files-in, UNIT.files-out   tar archives of the directories of an AFTN channel
+#   partial        only in a backup of chosen parts: their names
 #   unsaved        only in an incomplete archive: the units that could not be saved
 #   SHA256SUMS     the checksums of all other members
 
@@ -19,6 +21,19 @@
 pack() { # ARCHIVE TAR-ARGUMENT...
     tar --format=posix --acls --warning=none -cf "$@" || [ $? = 1 ] || return
     tar -tf "$1" >/dev/null
+}
+
+# Prints the contents of a file that may be compressed with zstd.
+decompress() { # FILE
+    if is_zstd "$1"; then
+        zstd -dcq <"$1"
+    else
+        cat -- "$1"
+    fi
+}
+
+is_zstd() { # FILE
+    starts_with "$1" $'\x28\xb5\x2f\xfd'
 }
 
 # Extracts an inner archive, but leaves the mode and owner of the directory itself unchanged.
@@ -37,6 +52,10 @@ extracted_kib() { # ARCHIVE [MEMBER...]
 
 has_part() { # PART
     [ -e "$WORK/$1.tar" ] || [ -e "$WORK/$1.backup" ]
+}
+
+is_partial_archive() { # FILE
+    tar -t partial <"$1" &>/dev/null
 }
 
 # The archive gets its name only after it has been flushed, dropped from the page cache, and compared

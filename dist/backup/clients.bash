@@ -52,16 +52,20 @@ use_pg_dump() {
 
 # The header of a dump ends with the versions of the server and of pg_dump.
 version_of_dump() { # FILE
-    head -c 256 "$1" | LC_ALL=C tr -c '[:print:]' '\n' | sed -nE 's/^([0-9]{2})(\.[0-9]|beta|rc|devel).*/\1/p' |
-        sort -n | tail -n 1
+    head -c 256 <(decompress "$1" 2>/dev/null) | LC_ALL=C tr -c '[:print:]' '\n' |
+        sed -nE 's/^([0-9]{2})(\.[0-9]|beta|rc|devel).*/\1/p' | sort -n | tail -n 1
 }
 
 # Not every version changes the format, so an older pg_restore is accepted if it can read the dump.
 use_pg_restore() { # DUMP
     local major
+    if is_zstd "$1" && ! command -v zstd >/dev/null; then
+        CLIENT_PROBLEM='the dump is compressed with zstd, which is not installed; install the package zstd'
+        return 1
+    fi
     major=$(version_of_dump "$1")
     use_client pg_restore "${major:-0}" && return
-    pg_restore -l <"$1" &>/dev/null && return
+    pg_restore -l < <(decompress "$1" 2>/dev/null) &>/dev/null && return
     describe_old_client pg_restore "${major:-15}" "read a dump of pg_dump $major"
     return 1
 }

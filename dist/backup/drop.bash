@@ -26,7 +26,7 @@ unused_drop_unit() {
 pause_drop() { # UNIT
     local path fd
     [ -d "${STATE[$1]}/.work" ] || return 0
-    append_in_state '' "$1" .work/backup <"$WORK/stamp" || return
+    run_in_state '' "$1" dd of=.work/backup oflag=nofollow status=none <"$WORK/stamp" || return
     for path in "${STATE[$1]}/.work/backup" "${STATE[$1]}/.work"; do
         exec {fd}<"$path" || return
         pause_locks+=("$fd")
@@ -44,6 +44,42 @@ resume_drop() {
 # A filter for the copy of the store. Its snapshot has been taken by the time the first byte arrives.
 resume_drop_at_first_byte() {
     dd bs=1 count=1 status=none && resume_drop && cat
+}
+
+# ---- saving without the store ------------------------------------------------------------------------
+
+# Most files of a busy site are in these folders. They only say what has happened, so they may be newer
+# than the records and the files in transit.
+history_folders=('./*/status' './*/sent' './*/received' ./.work/submitted ./.work/repeats)
+
+# Such a backup may run every few minutes, so x400drop is paused for only a part of the copy.
+save_drop_briefly() { # UNIT
+    local found
+    pause_drop "$1" || return
+    save_state_directory "$1" --no-wildcards-match-slash "${history_folders[@]/#/--exclude=}" || return
+    resume_drop
+    mapfile -d '' found < <(find_history_folders "$1")
+    [ ${#found[@]} != 0 ] || return 0
+    pack "$WORK/.history" -C "${STATE[$1]}" --no-unquote "${found[@]}" &&
+        tar -Af "$WORK/$1.tar" "$WORK/.history" && rm "$WORK/.history" && tar -tf "$WORK/$1.tar" >/dev/null
+}
+
+find_history_folders() ( # UNIT
+    local pattern tests=(-false)
+    for pattern in "${history_folders[@]}"; do
+        tests+=(-o -path "$pattern")
+    done
+    cd "${STATE[$1]}" &&
+        find . -maxdepth 2 \( -path './.before-restore*' -o -path ./lost+found \) -prune -o \( "${tests[@]}" \) -print0
+)
+
+# A record that x400drop moves during the check looks like damage, so only a check in a pause proves damage.
+check_drop_briefly() { # UNIT
+    local status=0
+    check_state "$1" &>/dev/null && return
+    pause_drop "$1" && check_state "$1" || status=$?
+    resume_drop
+    return $status
 }
 
 # ---- completing a state that is kept -----------------------------------------------------------------

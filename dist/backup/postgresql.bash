@@ -76,28 +76,49 @@ database_kib() {
             WHERE schemaname = '$(schema_name)'"
 }
 
-dump_database() {
-    pg pg_dump -Fc -n "$(schema_name)"
+dump_database() { # [OPTION...]
+    pg pg_dump -Fc -n "$(schema_name)" "$@"
+}
+
+# The compression of pg_dump takes ten times as long as the dump. A dump has the mail as hexadecimal digits,
+# on which the default level of zstd takes up to three times as long as level 1, for little gain.
+dump_compressed() {
+    if command -v zstd >/dev/null; then
+        dump_database -Z0 | resume_drop_at_first_byte | zstd -cq -1 -T2
+    else
+        warn 'this backup is slow, because zstd is not installed'
+        dump_database | resume_drop_at_first_byte
+    fi
+}
+
+# pg_restore may exit without reading to the end, so the rest is read to have zstd verify its checksum.
+print_dump_as_sql() { # [OPTION...]
+    decompress "$WORK/x400d.backup" | { pg_restore -f - "$@" && cat >/dev/null; }
 }
 
 # ---- saving ------------------------------------------------------------------------------------------
 
-# Part of a dump is of no use, so it is not kept.
+database_check='' # the process ID of "x400d --check"
+
+# A trial restore would need a second database. Instead the check that follows a restore is run on the live
+# database, while the dump is made and read back. Part of a dump is of no use, so it is not kept.
 save_postgresql() {
     if ! use_pg_dump; then
         resume_drop
         return 1
     fi
-    dump_database | resume_drop_at_first_byte >"$WORK/x400d.backup" && return
+    (exec {REMOVER_PIPE}>&- && quietly x400d -c "$CONFIG" --check) &
+    database_check=$!
+    dump_compressed >"$WORK/x400d.backup" && return
+    wait "$database_check"
     rm -f "$WORK/x400d.backup"
     return 1
 }
 
-# A trial restore would need a second database. Instead pg_restore reads the whole dump, and the check
-# that follows a restore is run on the live database.
 verify_postgresql() {
-    use_pg_restore "$WORK/x400d.backup" || return
-    pg_restore -f - <"$WORK/x400d.backup" >/dev/null && quietly x400d -c "$CONFIG" --check
+    local status=0
+    use_pg_restore "$WORK/x400d.backup" && print_dump_as_sql >/dev/null || status=$?
+    wait "$database_check" && return $status
 }
 
 # ---- restoring ---------------------------------------------------------------------------------------
@@ -144,7 +165,7 @@ print_restoring_sql() {
             WHERE refobjid = to_regnamespace('\"$schema\"') AND o.type IN ('table', 'sequence', 'function') ORDER BY 1 DESC
         LOOP EXECUTE 'DROP ' || old; END LOOP; END \$\$;"
     # A newer pg_restore sets a parameter that servers before version 17 reject.
-    pg_restore --no-owner --no-privileges --no-publications -n "$schema" -f - <"$WORK/x400d.backup" |
+    print_dump_as_sql --no-owner --no-privileges --no-publications -n "$schema" |
         sed '/^SET transaction_timeout = 0;$/d' || return
     # This note raises the alert, and gives the companion services the period that was lost, even if no
     # node remembers its own commits (src/store/postgresql/node/lost_commits.h). x400d parses its text.

@@ -3,18 +3,13 @@
 # which states can be kept, and checks the free space. Only then does it change any data. Nothing is
 # deleted, and every step can be repeated after an interruption.
 
-named_parts=()     # from the command line
 units=()           # the units to restore, with x400d last
 declare -A kept=() # the units whose live state is kept
 has_shortfall=''
 HEADROOM_KIB=8192 # what a database needs beyond its own size, for its log
 
-is_named() { # PART
-    [[ " ${named_parts[*]} " == *" $1 "* || " ${named_parts[*]} " == *" all "* ]]
-}
-
 is_wanted() { # PART
-    has_part "$1" && { [ ${#named_parts[@]} = 0 ] || is_named "$1"; }
+    has_part "$1" && is_chosen "$1"
 }
 
 is_kept() { # UNIT
@@ -49,12 +44,16 @@ roll_back() {
 
 choose_units() {
     local unit
-    if [[ -s $WORK/unsaved && ${#named_parts[@]} = 0 ]]; then
+    if [[ -s $WORK/unsaved && ${#NAMED_PARTS[@]} = 0 ]]; then
         fail "nothing was restored: this backup lacks $(paste -sd ' ' "$WORK/unsaved"); specify the parts to restore"
     fi
-    for unit in "${named_parts[@]}"; do
-        [ "$unit" = all ] || has_part "$unit" || fail "nothing was restored: this backup does not contain $unit"
+    for unit in "${NAMED_PARTS[@]}"; do
+        stands_for_several_parts "$unit" || has_part "$unit" ||
+            fail "nothing was restored: this backup does not contain $unit"
     done
+    if names_word services && grep -qsvxF x400d "$WORK/unsaved"; then
+        fail "nothing was restored: this backup lacks $(paste -sd ' ' "$WORK/unsaved"); specify each service to restore"
+    fi
     for unit in "${COMPANIONS[@]}" x400d; do
         is_wanted "$unit" || continue
         command -v "${PROGRAM[$unit]}" >/dev/null || fail "nothing was restored: install ${PROGRAM[$unit]} first"
@@ -197,12 +196,14 @@ restore_units() {
 }
 
 restore() { # FILE [PART...]
-    named_parts=("${@:2}")
+    NAMED_PARTS=("${@:2}")
     WORK=$(make_temporary_directory "$TEMP") || refuse "cannot write to $TEMP; set TMPDIR to another directory"
     remove_at_exit "$WORK"
     trap finish_restore EXIT
     unpack_archive "$1"
     choose_units
+    [ ! -e "$WORK/partial" ] ||
+        echo "This partial backup of $(date -ur "$WORK/stamp" +%FT%TZ) contains: $(paste -sd ' ' "$WORK/partial")"
     find_own_node
     if has_part files; then
         unpack_files
@@ -211,7 +212,7 @@ restore() { # FILE [PART...]
     require_restorable_site "${units[@]}"
     if [ ${#units[@]} = 0 ]; then
         has_space_to_restore || exit 1
-        restore_files
+        ! has_part files || restore_files
     else
         restore_units
     fi

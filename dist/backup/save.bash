@@ -1,10 +1,23 @@
 # SPDX-License-Identifier: Apache-2.0
 # "x400-backup save". A backup counts only after all its parts have been saved and verified. Only then is
 # it reported to x400d, and only then are older backups removed. Any failure raises an alert instead.
+#
+# A partial backup has only the parts that the command line names. It is not reported to x400d, unless it finds
+# the store damaged, and it never takes the place of a full backup.
 
 SCRATCH=''       # a private directory in which an SQLite store is compacted and verified
 spare_kib=262144 # stays free, because the backup may be on the same disk as the store
 problems=''      # why this backup does not count
+inventory=''     # the output of "x400d --inventory"
+SAVED_FILE=''    # the name of the finished archive, or - for standard output
+
+is_partial() {
+    [ ${#NAMED_PARTS[@]} != 0 ] && ! names_word all
+}
+
+saves_store() {
+    has_mta && is_chosen x400d
+}
 
 add_problem() { # TEXT
     problems+=${problems:+, }$1
@@ -21,12 +34,20 @@ mark_as_unverified() { # UNIT
     add_problem "$1 failed verification"
 }
 
+report_failure() { # EXIT-STATUS [OPTION...]
+    ctl backup - --failed "${FAILURE:-x400-backup exited with status $1}" "${@:2}" ||
+        warn "the failure could not be reported to x400d"
+}
+
 finish_save() { # EXIT-STATUS
     rm -rf "$WORK" "$SCRATCH" || :
     stop_remover
-    if [ "$1" != 0 ] && has_mta; then
-        ctl backup - --failed "${FAILURE:-x400-backup exited with status $1}" ${IS_STORE_DAMAGED:+--damaged} ||
-            warn "the failure could not be reported to x400d"
+    [ "$1" != 0 ] || return 0
+    has_mta || return 0
+    if [ -n "$IS_STORE_DAMAGED" ]; then
+        report_failure "$1" --damaged
+    elif ! is_partial; then
+        report_failure "$1"
     fi
 }
 
@@ -46,10 +67,12 @@ make_scratch_directory() {
 # then, so on the same disk only its second copy of the database is extra.
 require_space_to_save() { # COMPANION...
     local unit store_kib=0 needed
-    case ${KIND[x400d]} in
-    store) store_kib=$(size_kib "${STATE[x400d]}") ;;
-    postgresql) store_kib=$(database_kib 2>/dev/null) || : ;;
-    esac
+    if saves_store; then
+        case ${KIND[x400d]} in
+        store) store_kib=$(size_kib "${STATE[x400d]}") ;;
+        postgresql) store_kib=$(database_kib 2>/dev/null) || : ;;
+        esac
+    fi
     needed=$((spare_kib + 2 * ${store_kib:-0}))
     for unit; do
         needed=$((needed + 2 * $(size_kib "${STATE[$unit]}")))
@@ -85,10 +108,11 @@ warn_of_other_hosts() { # COMPANION...
 # that state, its disk is probably not mounted, and a backup without it must not replace the complete ones.
 check_for_vanished_states() { # TARGET
     local unit backups=("$1")
-    [ ! -d "$1" ] || backups=("$1"/site-????????T??????Z.tar)
+    [ ! -d "$1" ] || backups=("$1/$(name_in_directory)"-????????T??????Z.tar)
     [[ $1 != - && ${#backups[@]} != 0 ]] || return 0
     for unit in "${COMPANIONS[@]}"; do
         [ "${KIND[$unit]}" = folder ] || continue
+        is_chosen "$unit" || continue
         [[ -e ${NODE_FILE[$unit]} || -d ${STATE[$unit]} ]] || continue
         is_empty "${STATE[$unit]}" || continue
         [ -f "${backups[-1]}" ] || continue
@@ -119,27 +143,36 @@ save_store() {
     warn "to check the store for damage, run: x400d -c $CONFIG --check"
 }
 
+save_folder() { # UNIT
+    if [ "${PROGRAM[$1]}" = x400drop ] && ! saves_store; then
+        if save_drop_briefly "$1"; then
+            check_drop_briefly "$1" || mark_as_unverified "$1"
+        else
+            discard_part "$1"
+        fi
+    elif pause_drop "$1" && save_state_directory "$1"; then
+        check_state "$1" || mark_as_unverified "$1"
+    else
+        discard_part "$1"
+    fi
+}
+
 # Drop folders come first, and stay paused until the store's snapshot is taken. Gateways come after the
 # store: a gateway that is ahead of it recognises duplicates and lists the mail that the store lacks,
 # whereas one that is behind would never know about the mail that it accepted in between.
 save_parts() { # COMPANION...
     local unit
     [ "${KIND[x400d]}" != postgresql ] || add_database_files
-    save_files || add_problem 'some configuration files could not be saved'
+    ! is_chosen files || save_files || add_problem 'some configuration files could not be saved'
     for unit; do
-        [ "${KIND[$unit]}" = folder ] || continue
-        if pause_drop "$unit" && save_state_directory "$unit"; then
-            check_state "$unit" || mark_as_unverified "$unit"
-        else
-            discard_part "$unit"
-        fi
+        [ "${KIND[$unit]}" != folder ] || save_folder "$unit"
     done
-    if has_mta; then
+    if saves_store; then
         save_store
     else
         resume_drop
-        warn "$CONFIG does not exist, so this backup contains only: $*"
     fi
+    has_mta || is_partial || warn "$CONFIG does not exist, so this backup contains only: $*"
     for unit; do
         [ "${KIND[$unit]}" != database ] || save_gateway "$unit" || discard_part "$unit"
     done
@@ -148,11 +181,20 @@ save_parts() { # COMPANION...
 
 # ---- the command -------------------------------------------------------------------------------------
 
+# In a directory, the two kinds of backup have different names, and are counted separately.
+name_in_directory() {
+    if is_partial; then
+        echo partial
+    else
+        echo site
+    fi
+}
+
 # A backup that is dated after the new one means that a clock was or is wrong. It must not displace
 # others, and is not removed either, because it may in fact be recent.
 remove_old_backups() { # NEW-BACKUP
     local file older=() index
-    for file in "${1%/*}"/site-????????T??????Z.tar; do
+    for file in "${1%/*}/$(name_in_directory)"-????????T??????Z.tar; do
         if [[ $file < $1 ]]; then
             older+=("$file")
         elif [[ $file > $1 ]]; then
@@ -168,57 +210,117 @@ require_store_in_use() {
     local displaced="x400d is running, but is not using the store at ${STATE[x400d]}; check its mount"
     [ -z "$(setting x400d holder)" ] || return 0
     # Only a running x400d can accept this report.
-    if ctl backup - --failed "$displaced" &>/dev/null; then
+    if ! is_partial && ctl backup - --failed "$displaced" &>/dev/null; then
         fail "no backup was made: $displaced"
     fi
     [ -z "$IF_ACTIVE" ] || exit 0
+    is_chosen x400d || is_chosen files || return 0 # The stored configuration names some of the files.
     fail "no backup was made: x400d is not running on this host"
 }
 
-save() { # [TARGET]
-    local target=${1:-/var/backups/x400d/} inventory directory file unit in_use=() advice=''
+# Prints the parts that this host has, and that the command line has chosen.
+print_chosen_parts() { # COMPANION...
+    ! saves_store || echo x400d
+    ! is_chosen files || echo files
+    [ $# = 0 ] || printf '%s\n' "$@"
+}
+
+require_named_parts() { # COMPANION...
+    local part
+    for part in "${NAMED_PARTS[@]}"; do
+        stands_for_several_parts "$part" || grep -qxFe "$part" <<<"$(print_chosen_parts "$@")" ||
+            fail "no backup was made: $part is not set up on this host; a part is a unit, services, files or all"
+    done
+    [ -n "$(print_chosen_parts "$@")" ] || fail 'no backup was made: no companion service is set up on this host'
+}
+
+require_no_full_backup_in() { # FILE
+    [[ ${1##*/} != site-????????T??????Z.tar ]] || fail "no backup was made: the name $1 is reserved for full backups"
+    [ ! -s "$1" ] || is_partial_archive "$1" ||
+        fail "no backup was made: $1 exists, and a partial backup replaces only another partial backup"
+}
+
+take_inventory() {
     inventory=$(x400d -c "$CONFIG" --inventory) || {
         local status=$?
         [ -n "$inventory" ] || exit $status
         add_problem 'part of the configuration could not be read'
     }
     read_inventory <<<"$inventory"
-    [ "${KIND[x400d]}" != store ] || require_store_in_use
-    for unit in "${COMPANIONS[@]}"; do
-        ! is_set_up "$unit" || in_use+=("$unit")
-    done
-    has_mta || [ ${#in_use[@]} != 0 ] ||
-        fail "no backup was made: $CONFIG does not exist, and no other program is set up"
+}
 
-    trap 'finish_save $?' EXIT
-    trap 'fail "x400-backup was terminated"' TERM # as by the timeout of its unit
+# Sets WORK and SAVED_FILE.
+prepare_target() { # TARGET
+    local target=$1 directory advice=''
     [[ $target != */ ]] || mkdir -p "$target" || fail "no backup was made: cannot create $target"
     if [ "$target" = - ]; then
-        directory=$TEMP file=- advice='; set TMPDIR to another directory'
+        directory=$TEMP SAVED_FILE=- advice='; set TMPDIR to another directory'
     elif [ -d "$target" ]; then
-        directory=$target file=${target%/}/site-$NOW.tar
+        directory=$target SAVED_FILE=${target%/}/$(name_in_directory)-$NOW.tar
     else
         [[ ! -e $target || -f $target ]] || fail "$target is not a file"
-        directory=$(dirname -- "$target") file=$target
+        ! is_partial || require_no_full_backup_in "$target"
+        directory=$(dirname -- "$target") SAVED_FILE=$target
     fi
     WORK=$(make_temporary_directory "$(realpath -m "$directory")") ||
         fail "no backup was made: cannot write to $directory$advice"
     remove_at_exit "$WORK"
-    [ "${KIND[x400d]}" != store ] || make_scratch_directory
+}
+
+# An incomplete archive of a full backup may hold the only copy of recent mail, so a partial one has another name.
+write_incomplete_archive() {
+    local file=${SAVED_FILE%-"$NOW".tar}.incomplete
+    if [ "$SAVED_FILE" = - ]; then
+        file=-
+    elif is_partial && [ -s "$file" ] && ! is_partial_archive "$file"; then
+        file=${file%.incomplete}.partial.incomplete
+    fi
+    write_archive "$file"
+    fail "$problems. Older backups are kept, and the incomplete one is in $file"
+}
+
+make_backup() { # TARGET
+    local unit in_use=()
+    for unit in "${COMPANIONS[@]}"; do
+        if is_chosen "$unit" && is_set_up "$unit"; then
+            in_use+=("$unit")
+        fi
+    done
+    has_mta || [ ${#in_use[@]} != 0 ] || is_partial ||
+        fail "no backup was made: $CONFIG does not exist, and no other program is set up"
+    require_named_parts "${in_use[@]}"
+    prepare_target "$1"
+    if saves_store && [ "${KIND[x400d]}" = store ]; then
+        make_scratch_directory
+    fi
     require_space_to_save "${in_use[@]}"
 
     echo "$inventory" >"$WORK/site"
     echo "$NOW ${WORK##*.}" >"$WORK/stamp"
-    check_for_vanished_states "$target"
+    ! is_partial || print_chosen_parts "${in_use[@]}" >"$WORK/partial"
+    check_for_vanished_states "$1"
     save_parts "${in_use[@]}"
-    warn_of_other_hosts "${in_use[@]}"
-    if [ -n "$problems" ]; then
-        [ "$file" = - ] || file=${file%-"$NOW".tar}.incomplete
-        write_archive "$file"
-        fail "$problems. Older backups are kept, and the incomplete one is in $file"
+    is_partial || warn_of_other_hosts "${in_use[@]}"
+    [ -z "$problems" ] || write_incomplete_archive
+    write_archive "$SAVED_FILE"
+}
+
+save() { # [TARGET [PART...]]
+    local target=${1:-$BACKUP_DIRECTORY/} summary='It contains all mail, passwords and keys.'
+    NAMED_PARTS=("${@:2}")
+    take_inventory
+    if is_partial && { stands_for_several_parts "$target" || [[ $target == files || -n ${KIND[$target]:-} ]]; }; then
+        fail "no backup was made: specify a file before the part $target, or write ./$target for a file of that name"
     fi
-    write_archive "$file"
-    ! has_mta || ctl backup "$file" --complete
-    [ ! -d "$target" ] || remove_old_backups "$file"
-    [ ! -t 1 ] || echo "Backup saved and verified: $file. It contains all mail, passwords and keys."
+    [ "${KIND[x400d]}" != store ] || require_store_in_use
+    trap 'finish_save $?' EXIT
+    trap 'fail "x400-backup was terminated"' TERM # as by the timeout of its unit
+    make_backup "$target"
+    if is_partial; then
+        summary="It is not a full backup, and contains only: $(paste -sd ' ' "$WORK/partial")"
+    elif has_mta; then
+        ctl backup "$SAVED_FILE" --complete
+    fi
+    [ ! -d "$target" ] || remove_old_backups "$SAVED_FILE"
+    [ ! -t 1 ] || echo "Backup saved and verified: $SAVED_FILE. $summary"
 }

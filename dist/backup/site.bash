@@ -10,6 +10,7 @@ COMPANIONS=()     # all units except x400d
 PATHS=()          # every path in the configuration, including directories and sockets
 REQUIRED_FILES=() # the paths that must exist as files
 DROP_MAILBOXES=0  # the number of mailboxes that have drop folders on any host
+NAMED_PARTS=()    # from the command line
 OWN_NODE=''       # during a restore, the name of the active/active node that is set up on this host
 
 declare -A GATEWAY_HOSTS=() # the host of each gateway of the site, indexed by its MTA name
@@ -42,6 +43,27 @@ read_inventory() { # reads standard input
 # Prints an empty line if the unit does not have the setting.
 setting() { # UNIT KEY
     echo "${settings[$1 $2]:-}"
+}
+
+# ---- the parts on the command line -------------------------------------------------------------------
+
+names_word() { # WORD
+    [[ " ${NAMED_PARTS[*]} " == *" $1 "* ]]
+}
+
+is_named() { # PART
+    if names_word "$1" || names_word all; then
+        return 0
+    fi
+    names_word services && [[ $1 != x400d && $1 != files ]]
+}
+
+is_chosen() { # PART
+    [ ${#NAMED_PARTS[@]} = 0 ] || is_named "$1"
+}
+
+stands_for_several_parts() { # WORD
+    [[ $1 == all || $1 == services ]]
 }
 
 # ---- node files other than those in the inventory ----------------------------------------------------

@@ -11,7 +11,7 @@
 %{!?_tmpfilesdir:%global _tmpfilesdir %{_prefix}/lib/tmpfiles.d}
 %global units x400d.service x400-admin.service x400drop.service x400drop-remote.service
 # An upgrade does not restart these, because systemd may then run the job at once, while x400d is restarting.
-%global timers x400-backup.timer x400-sync.timer
+%global timers x400-backup.timer x400-backup-copy.timer x400-sync.timer
 
 Name:           x400d
 Version:        0.8.0~dev
@@ -118,6 +118,8 @@ connects to x400d over P1, and to a message broker over AMQP 1.0.
 %package postgresql
 Summary:        X.400 message transfer agent - PostgreSQL store
 Requires:       %{name}%{?_isa} = %{version}-%{release}
+# For x400-backup.
+Requires:       zstd
 Recommends:     /usr/bin/pg_dump
 Suggests:       keepalived
 
@@ -230,6 +232,8 @@ fi
 %{_sbindir}/x400d
 %{_sbindir}/x400drop
 %{_unitdir}/x400-admin.service
+%{_unitdir}/x400-backup-copy.service
+%{_unitdir}/x400-backup-copy.timer
 %{_unitdir}/x400-backup.service
 %{_unitdir}/x400-backup.timer
 %{_unitdir}/x400-sync.service

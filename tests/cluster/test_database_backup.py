@@ -2,6 +2,8 @@
 """x400-backup with a store in PostgreSQL."""
 import json
 import re
+import subprocess
+import tarfile
 import time
 
 from harness import postgresql
@@ -82,6 +84,31 @@ def test_a_bad_dump_or_a_damaged_database_does_not_count(database, world, tmp_pa
     assert 'x400d: restored' in backup(node, 'restore', file, 'x400d')
 
 
+def test_dumps_with_and_without_zstd_are_restored(database, world, tmp_path):
+    """Without zstd, the dump has the format of release 0.7.0."""
+    def beginning_of_dump(file):
+        with tarfile.open(file) as archive:
+            return archive.extractfile('x400d.backup').read(4)
+
+    london, fast, slow = Place('london'), tmp_path / 'fast.tar', tmp_path / 'slow.tar'
+    store = f'postgresql://postgres@/x400d?host={database.data}'
+    node = world.mta(london, site(london, []), 'node', store=store).start()
+    # x400-backup appends the standard directories to PATH, so the shell itself must not find the program.
+    (tmp_path / 'hide').write_text('command() { [ "$2" != zstd ] && builtin command "$@"; }')
+    without_zstd = ['env', f'BASH_ENV={tmp_path}/hide']
+    ask(node, 'send', '--from', 'ann', '--to', 'bob', '--text', 'first')
+    assert 'zstd is not installed' in backup(node, 'save', slow, prefix=without_zstd)
+    ask(node, 'send', '--from', 'ann', '--to', 'bob', '--text', 'second')
+    backup(node, 'save', fast)
+    assert (beginning_of_dump(slow), beginning_of_dump(fast)) == (b'PGDM', b'\x28\xb5\x2f\xfd')
+    node.stop()
+
+    assert 'install the package zstd' in backup(node, 'restore', fast, 'x400d', status=1, prefix=without_zstd)
+    for file, entries in (slow, '1'), (fast, '2'):
+        assert 'x400d: restored' in backup(node, 'restore', file, 'x400d')
+        assert database.sql("SELECT COUNT(*) FROM x400.deliveries WHERE mailbox LIKE '%bob'") == entries
+
+
 def test_the_backup_of_another_node_changes_none_of_this_nodes_files(database, world, tmp_path):
     london, file = Place('london'), tmp_path / 'site.tar'
     store = f'postgresql://postgres@/x400d?host={database.data}'
@@ -124,8 +151,9 @@ def test_a_suitable_client_is_chosen_or_asked_for(database, world, tmp_path):
     # The dump gets the format and the program version of a future release.
     postgresql.run('tar', '-C', tmp_path, '--one-top-level=parts', '-xf', file)
     dump = tmp_path / 'parts/x400d.backup'
-    header, rest = dump.read_bytes()[:256], dump.read_bytes()[256:]
-    dump.write_bytes(b'PGDMP\x01\x63' + re.sub(rb'\0\d\d\.', b'\x0099.', header[7:]) + rest)
+    plain = subprocess.check_output(['zstd', '-dc', dump])
+    future = b'PGDMP\x01\x63' + re.sub(rb'\0\d\d\.', b'\x0099.', plain[7:256]) + plain[256:]
+    dump.write_bytes(subprocess.check_output(['zstd', '-c'], input=future))
     postgresql.run('sh', '-c', f'cd {dump.parent}; rm SHA256SUMS; sha256sum * >SHA256SUMS; tar -cf {file} *')
     said = backup(node, 'restore', file, 'x400d', status=1)
     assert 'nothing was restored' in said and 'too old to read a dump of pg_dump 99' in said

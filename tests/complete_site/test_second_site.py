@@ -75,6 +75,16 @@ def review_restored_files(site):
 
 # ---- without a disaster -------------------------------------------------------------------------
 
+def check_the_packaged_copies(site):
+    host = site.main_host
+    wait_for(site.has_run_timer, 'the timer makes a copy', 2 * PATIENCE, every=1)
+    assert not site.ctl('status').get('last-backup-ms')
+    host.shell('systemctl start x400-backup')
+    assert (site.standby.shell('sha256sum </var/backups/x400d/other-site.tar')
+            == host.shell('sha256sum <$(ls /var/backups/x400d/site-*.tar | tail -n 1)'))
+    assert 'x400d.backup' not in site.standby.shell('tar -tf /var/backups/x400d/other-services.tar')
+
+
 def cut_the_line(site):
     def standby_alerts():
         return [alert for alert in open_alerts(site) if alert['rule'] == 'database-standby']
@@ -110,7 +120,7 @@ def switch_as_planned(site):
 
 # ---- disasters ----------------------------------------------------------------------------------
 
-def excuse_mail_in_companions(site, since):
+def excuse_mail_in_companions(site, reported_before_copy):
     """Looks at the frozen host. Only a message that is in a service's own storage there may be lost."""
     def stored_in(directories):
         found = site.main_host.run(f"grep -D skip -rhoaE 'MAIL-[0-9]{{6}}' {directories}")
@@ -128,14 +138,12 @@ def excuse_mail_in_companions(site, since):
             ledger.excuse(entry, [Kind.DUPLICATE], 'that was in transit may arrive twice')
         if entry.token in in_folders:
             ledger.excuse(entry, MISSING, 'Files that were still in the folders')
-        if source == 'internet' and entry.submitted > since and not entry.reports:
-            ledger.excuse(entry, [Kind.REPORT_LOST], 'Later reports on Internet mail that arrived since')
         if entry.token in in_aftn and destination in AFTN:
             ledger.excuse(entry, MISSING, 'Messages that the gateway had not yet transmitted')
             if not entry.arrivals or entry.arrivals[0].time > frozen - CONFIRMATION_SECONDS:
                 ledger.excuse(entry, [Kind.REPORT_LOST], 'Reports that it had not yet passed to x400d')
-        if source == 'folders' and entry.submitted > since:
-            ledger.excuse(entry, [Kind.REPORT_LOST], 'Every change of status since the backup')
+        if source == 'folders' and entry.token not in reported_before_copy:
+            ledger.excuse(entry, [Kind.REPORT_LOST], 'Every change of status')
 
 
 def agree_on_aftn_numbers(site):
@@ -162,20 +170,21 @@ def take_over(site):
 
 
 def lose_the_site_under_traffic(site):
-    traffic, host, began = site.traffic, site.main_host, time.time()
+    traffic, host = site.traffic, site.main_host
     host.shell('x400ctl connector pause Berne')
     traffic.send('console', 'berne')  # Only the replicated store has this message.
     paths = [path for path in traffic.paths if path.destination != 'berne']
     with contextlib.ExitStack() as disaster:
         with traffic.flowing():
             traffic.wait_flowing(paths)
-            site.back_up()
+            reported = {entry.token for entry in site.ledger.all() if entry.reports}
+            site.copy_services()
             traffic.wait_flowing(paths)
             host.save_journal()
             with traffic.locks['folders']:
                 disaster.enter_context(traffic.crash())
                 (host.machine.group / 'system.slice/cgroup.freeze').write_text('1')
-                excuse_mail_in_companions(site, began)
+                excuse_mail_in_companions(site, reported)
                 site.lose_active_site()
         take_over(site)
         site.shell('x400ctl connector resume Berne')
@@ -195,7 +204,7 @@ def let_the_lost_site_return(site):
     check_all_paths(site)
     assert unread.arrivals
     assert site.standby.run('x400ctl node ready').returncode != 0
-    assert site.standby.run('timeout 20 copy-to-standby').returncode != 0
+    assert 'is not a standby' in site.standby.run(f'x400-backup copy {site.main_host.name}').stderr
     site.rebuild_lost_site()
     site.relay_old_postfix_queue()
     check_all_paths(site)
@@ -220,7 +229,7 @@ def send_and_poll(site, **cursor):
 def lose_the_site_while_the_standby_lags(site):
     """Each client has seen mail that the standby lacks, and must still get all new mail."""
     traffic = site.traffic
-    site.back_up()
+    site.copy_services()
     position = site.main_host.shell("runuser -u postgres -- psql -Atc 'SELECT pg_current_wal_lsn()'").strip()
     site.standby.wait_until(
         f'''runuser -u postgres -- psql -Atc "SELECT 1 WHERE pg_last_wal_replay_lsn() >= '{position}'"''')
@@ -255,6 +264,7 @@ def test_a_second_site_takes_over(tmp_path, same_day):
         review_restored_files(site)
         check_all_paths(site)
         site.wait_healthy()
+        check_the_packaged_copies(site)
         for _ in 'there', 'back':
             switch_as_planned(site)
         cut_the_line(site)

@@ -15,7 +15,9 @@ def shipped_units(site):
     in_source = {path.name.removesuffix('.in') for pattern in ('*.service.in', '*.timer')
                  for path in (guide.ROOT / 'dist').glob(pattern)}
     installed = {path.name for path in site.software.tree.rglob('systemd/system/*')}
-    return {unit for unit in in_source | installed if site.has_second_gateways or '@' not in unit}
+    of_second_site = {'x400-backup-copy.service', 'x400-backup-copy.timer'}  # See test_second_site.py.
+    units = (in_source | installed) - of_second_site
+    return {unit for unit in units if site.has_second_gateways or '@' not in unit}
 
 
 def units_in_use(site):

@@ -87,7 +87,7 @@ class TwoSites(Site):
             host.shell(guide.block(PAGE, '2. ', {'PASSWORD': postgresql.PASSWORD}, number=2))
         self.create_standby()
         self.make_synchronous()
-        self.back_up()
+        self.copy_services()
 
     def set_up_first_site(self, host):
         host.shell('''echo "listen_addresses = ''" >$(echo /etc/postgresql/*/main)/conf.d/closed.conf
@@ -113,8 +113,12 @@ class TwoSites(Site):
         self.main_host.shell(guide.block(PAGE, '4. '))
         self.wait_replication('sync')
 
-    def back_up(self):
-        self.main_host.shell(guide.block(PAGE, '2. ', number=3))
+    def copy_services(self):
+        print(self.main_host.shell(guide.block(PAGE, '2. ', number=3)))
+
+    def has_run_timer(self):
+        """The first copy follows a minute after the timer's start."""
+        return 'Copied to' in self.main_host.shell('journalctl -u x400-backup-copy')
 
     # ---- changing sites -------------------------------------------------------------------------
 

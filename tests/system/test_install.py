@@ -41,6 +41,8 @@ BELOW_PREFIX = {
     'bin/x400ua': PROGRAM,
     'lib/systemd/system/x400d.service': DATA,
     'lib/systemd/system/x400-admin.service': DATA,
+    'lib/systemd/system/x400-backup-copy.service': DATA,
+    'lib/systemd/system/x400-backup-copy.timer': DATA,
     'lib/systemd/system/x400-backup.service': DATA,
     'lib/systemd/system/x400-backup.timer': DATA,
     'lib/systemd/system/x400-sync.service': DATA,
@@ -82,7 +84,7 @@ BELOW_PREFIX = {
     **{f'{EXAMPLES}/{name}': DATA for name in ('node.yaml', 'site.yaml', 'cluster-site.yaml', 'admin.yaml',
                                                'active-site.yaml', 'keepalived.conf')},
     **{f'share/x400d/backup/{name}.bash': DATA
-       for name in ('archive', 'channels', 'checks', 'clients', 'common', 'drop', 'files', 'mailbox',
+       for name in ('archive', 'channels', 'checks', 'clients', 'common', 'copy', 'drop', 'files', 'mailbox',
                     'pacemaker', 'postgresql', 'privileges', 'restore', 'save', 'services', 'site', 'sqlite',
                     'states')},
     **{f'share/man/{page}': DATA for page in MANUALS},

@@ -1,0 +1,176 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Backups of chosen parts, and their copy to a standby host. tests/complete_site runs the timer."""
+import pathlib
+import shutil
+import subprocess
+import tarfile
+
+import pytest
+
+from harness.backup import backup, drop_beside, holding, path_with
+from harness.drop import ORDER, SAFE, edifact
+from harness.mta import wait_for
+
+
+def members(file):
+    with tarfile.open(file) as archive:
+        return set(archive.getnames()) - {'site', 'stamp', 'enabled', 'links', 'SHA256SUMS'}
+
+
+def files_in(folder):
+    """The backups themselves write the files that are left out."""
+    return {path.relative_to(folder): (path.stat().st_mode, path.is_file() and path.read_bytes())
+            for path in folder.rglob('*') if path.name not in ('backups.txt', 'backup', 'restored')}
+
+
+@pytest.fixture
+def mta(world):
+    return world.single()
+
+
+@pytest.fixture
+def drop(mta):
+    return drop_beside(mta, mta.place.user('ann'))
+
+
+def test_a_partial_backup_neither_counts_nor_displaces_a_full_one(mta, drop, tmp_path):
+    nightly, file = tmp_path / 'nightly', tmp_path / 'site.tar'
+    backup(mta, 'save', f'{nightly}/', 'all')
+    full = next(nightly.iterdir()).rename(nightly / 'site-20200101T000000Z.tar')
+    shutil.copy(full, file)
+    counted = mta.ctl('status')['last-backup-ms']
+    mta.ctl('backup', '-', '--failed', 'last night')
+
+    assert backup(mta, 'save', nightly, 'services') == ''
+    old = next(nightly.glob('partial-*')).rename(nightly / 'partial-20200101T000000Z.tar')
+    assert members(old) == {'partial', 'x400drop.tar'}
+    backup(mta, 'save', '--keep', '1', nightly, 'x400d', 'files')
+    [new] = set(nightly.iterdir()) - {full}
+    assert members(new) == {'partial', 'x400d.backup', 'files.tar'}
+
+    assert 'replaces only another partial' in backup(mta, 'save', file, 'services', status=1)
+    reserved = nightly / 'site-20210101T000000Z.tar'
+    assert 'reserved for full backups' in backup(mta, 'save', reserved, 'services', status=1)
+    assert 'x400aftn is not set up' in backup(mta, 'save', new, 'x400aftn', status=1)
+    assert 'specify a file before the part' in backup(mta, 'save', 'x400drop', 'files', status=1)
+    assert file.read_bytes() == full.read_bytes()
+    assert mta.ctl('status')['last-backup-ms'] == counted and holding(mta, 'backup-failed') == ['last night']
+
+    backup(mta, 'save', '--keep', '1', nightly)
+    assert new.exists() and not full.exists()
+
+
+def test_the_services_are_restored_without_the_store(mta, drop, tmp_path):
+    file = tmp_path / 'services.tar'
+    drop.configure(**SAFE)
+    drop.put('bob', 'order', edifact(1))
+    assert drop.once().once().take('bob')
+    assert all(drop.names(f'bob/{history}') for history in ('status', 'sent', 'received'))
+    backup(mta, 'save', file, 'files', 'services')
+    with tarfile.open(file) as archive, tarfile.open(fileobj=archive.extractfile('x400drop.tar')) as state:
+        assert len(state.getnames()) == len(set(state.getnames()))
+    saved = files_in(drop.folders)
+    shutil.rmtree(drop.folders)
+    (mta.directory / 'drop.yaml').unlink()
+
+    assert 'does not contain x400d' in backup(mta, 'restore', file, 'x400d', status=1)
+    said = backup(mta, 'restore', file, 'services')
+    assert 'contains: files x400drop' in said and 'x400drop: restored' in said
+    assert files_in(drop.folders) == saved and (mta.directory / 'drop.yaml').exists()
+
+
+def test_drop_folders_are_paused_for_their_records_but_not_for_their_history(mta, drop, tmp_path):
+    log = tmp_path / 'pauses'
+    watched = path_with(tmp_path, 'tar', f'''case $* in --format*x400drop.tar* | --format*.history*)
+        flock -sn {drop.folders}/.work true; echo $? >>{log} ;; esac; exec $real "$@"''')
+    backup(mta, 'save', tmp_path / 'services.tar', 'services', path=watched)
+    assert log.read_text().split() == ['1', '0']
+
+
+def test_a_damaged_state_does_not_replace_a_good_partial_backup(mta, drop, tmp_path):
+    file = tmp_path / 'services.tar'
+    backup(mta, 'save', file, 'services')
+    good = file.read_bytes()
+    (drop.folders / '.work/followed/1').write_text('{')
+    assert 'x400drop failed verification' in backup(mta, 'save', file, 'services', status=1)
+    assert file.read_bytes() == good and not holding(mta, 'backup-failed')
+
+
+class Standby:
+    """Its ssh runs the command here, with the paths moved below a directory of the standby's own."""
+
+    def __init__(self, mta, directory):
+        self.mta, self.directory, self.root = mta, directory, directory / 'standby'
+        self.backups = self.root / 'backups'
+        path_with(directory, 'systemctl', f'test -e {directory}/active')
+        self.set_line('cat')
+
+    def set_line(self, program):
+        self.path = path_with(self.directory, 'ssh', f'''for command; do :; done
+            command=$(echo "$command" | sed 's,{self.directory},{self.root},g')
+            {program} | PATH={self.directory}/wrapped-systemctl:$PATH sh -c "$command"''')
+
+    def copy(self, *options, status=0):
+        return backup(self.mta, 'copy', *options, 'ex2', self.directory / 'backups', status=status,
+                      path=self.path, prefix=['env', f'RUNTIME_DIRECTORY={self.directory}/run'])
+
+
+@pytest.fixture
+def standby(mta, drop, tmp_path):
+    return Standby(mta, tmp_path)
+
+
+def test_only_a_whole_copy_replaces_the_previous_one(mta, drop, standby, tmp_path):
+    (mta.directory / 'key.pem').write_text('secret')
+    assert 'files x400drop' in standby.copy()
+    copy = standby.backups / 'other-services.tar'
+    settings = standby.root / mta.directory.relative_to(tmp_path)
+    good = copy.read_bytes()
+    assert good == (tmp_path / 'backups/services.tar').read_bytes() and copy.stat().st_mode & 0o77 == 0
+    assert (settings / 'key.pem').read_text() == 'secret' and not (settings / mta.config.name).exists()
+
+    drop.put('bob', 'order', ORDER)
+    standby.set_line('head -c -10')
+    assert 'the copy to ex2 failed' in standby.copy(status=1)
+    standby.set_line('cat')
+    (tmp_path / 'active').touch()
+    assert 'it is not a standby' in standby.copy(status=1)
+    assert copy.read_bytes() == good and list(standby.backups.iterdir()) == [copy]
+    assert not holding(mta, 'standby-copy') and not holding(mta, 'backup-failed')
+
+
+def test_a_copy_that_keeps_failing_has_its_own_alert(mta, standby, tmp_path):
+    mta.ctl('backup', '-', '--copy-alarm', '1')
+    (tmp_path / 'active').touch()
+    standby.copy(status=1)
+    [alert] = wait_for(lambda: holding(mta, 'standby-copy'), 'the alert')
+    assert 'it is not a standby' in alert
+    backup(mta, 'save', f'{tmp_path}/backups/')
+    assert holding(mta.restart(), 'standby-copy') == [alert]
+    (tmp_path / 'active').unlink()
+    standby.copy()
+    assert not holding(mta, 'standby-copy')
+
+
+def test_the_timer_rests_four_times_as_long_as_a_copy_took(standby, tmp_path):
+    def rest():
+        with open('/proc/uptime') as uptime:
+            return int((tmp_path / 'run/next-copy').read_text()) - float(uptime.read().split()[0])
+
+    assert 'Copied' in standby.copy('--every', '60')
+    assert standby.copy('--every', '60') == '' and 3000 < rest() <= 3600
+    assert 'Copied' in standby.copy() and 'Copied' in standby.copy('--every', '60')
+    module = pathlib.Path(__file__).parents[3] / 'dist/backup/copy.bash'
+    script = f'. {module}; EVERY=5; for took in 0 60 200; do rest_after $took; alarm_after $took; done'
+    assert subprocess.check_output(['bash', '-c', script], text=True).split() == [
+        '300', '900s', '300', '1080s', '800', '3300s']
+
+
+def test_the_newest_full_backup_is_copied(mta, standby, tmp_path):
+    assert 'has no full backup' in standby.copy('--full', status=1) and holding(mta, 'backup-failed')
+    backup(mta, 'save', f'{tmp_path}/backups/')
+    [newest] = (tmp_path / 'backups').iterdir()
+    for other in 'site-20200101T000000Z.tar', 'site-29990101T000000Z.tar':
+        newest.with_name(other).write_text('older, or from a wrong clock')
+    standby.copy('--full')
+    assert (standby.backups / 'other-site.tar').read_bytes() == newest.read_bytes()
