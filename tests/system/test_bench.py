@@ -20,6 +20,7 @@ sys.path.insert(0, str(BENCH))
 
 import access  # noqa: E402
 import applications  # noqa: E402
+import backups  # noqa: E402
 import chart  # noqa: E402
 import circuit  # noqa: E402
 import configuration_changes  # noqa: E402
@@ -142,6 +143,18 @@ def test_swim_beside_a_plain_client(monkeypatch):
         result, text = swim_gateway.bench(argparse.Namespace(quick=True, only=''), scratch, heard([]))
     assert text.count('relative to the plain client') == 2 and text.count('with 30 queued') == 2
     assert all(value > 0 for what, value in result['figures'].items() if 'CPU' not in what)
+
+
+@pytest.mark.needs('postgresql')
+@pytest.mark.parametrize('row', ['text', 'attachments', 'journal', 'folders'])
+def test_backups(monkeypatch, row):
+    for name in 'TEXTS', 'ATTACHMENTS', 'JOURNAL_ENTRIES', 'ORDERS':
+        monkeypatch.setattr(backups, name, 3 * backups.QUICK)
+    arguments = argparse.Namespace(build=BUILD, quick=True, only=row, against=BUILD)
+    with tempfile.TemporaryDirectory() as scratch:  # tmp_path is too long for a control socket.
+        figures = backups.bench(arguments, scratch, heard([]))[0]['figures']
+    sizes_of_archives = [value for what, value in figures.items() if what.endswith(': MiB')]
+    assert sizes_of_archives and min(sizes_of_archives) > (3 if row == 'attachments' else 0)
 
 
 def test_the_baseline_is_per_message(monkeypatch, tmp_path):
