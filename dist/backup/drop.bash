@@ -42,8 +42,9 @@ resume_drop() {
 }
 
 # A filter for the copy of the store. Its snapshot has been taken by the time the first byte arrives.
-resume_drop_at_first_byte() {
-    dd bs=1 count=1 status=none && resume_drop && cat
+# The command is run for that byte and again for the rest, which saves a pipe for gigabytes of data.
+resume_drop_at_first_byte() { # cat, or a compressor whose outputs can be concatenated
+    dd bs=1 count=1 status=none | "$@" && resume_drop && "$@"
 }
 
 # ---- saving without the store ------------------------------------------------------------------------

@@ -84,10 +84,10 @@ dump_database() { # [OPTION...]
 # on which the default level of zstd takes up to three times as long as level 1, for little gain.
 dump_compressed() {
     if command -v zstd >/dev/null; then
-        dump_database -Z0 | resume_drop_at_first_byte | zstd -cq -1 -T2
+        dump_database -Z0 | resume_drop_at_first_byte zstd -cq -1 -T2
     else
         warn 'this backup is slow, because zstd is not installed'
-        dump_database | resume_drop_at_first_byte
+        dump_database | resume_drop_at_first_byte cat
     fi
 }
 

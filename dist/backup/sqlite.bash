@@ -4,7 +4,7 @@
 # x400d could compact the backup itself, but that takes space on the store's disk, and x400drop would
 # have to pause for all that time. So this takes a raw snapshot, and compacts it in SCRATCH.
 save_sqlite() {
-    ctl backup - --raw --store-only --partial | resume_drop_at_first_byte |
+    ctl backup - --raw --store-only --partial | resume_drop_at_first_byte cat |
         TMPDIR=$SCRATCH x400d -c "$CONFIG" --compact-backup - >"$WORK/x400d.backup" && return
     # A store that is too damaged to be compacted is saved as it is, for "restore --force".
     [ -s "$WORK/x400d.backup" ] || ctl backup - --raw --store-only --partial >"$WORK/x400d.backup"

@@ -168,7 +168,7 @@ def save_services(arguments: argparse.Namespace, mta: Mta, probe: Callable[[], f
     file = mta.directory.parent / f'{parts}.tar'
     results: list[float] = []
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        saving = pool.submit(cost_of, ['nice', *backup_command(arguments.build, mta, 'save', file, parts)])
+        saving = pool.submit(cost_of, backup_command(arguments.build, mta, 'save', file, parts))
         while not results or concurrent.futures.wait([saving], 0.05).not_done:
             results.append(probe())
     return saving.result(), results
