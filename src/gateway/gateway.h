@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The X.400 half of a gateway, which makes it appear as a neighbouring MTA. It is independent of
  * the other side's protocol and of message conversion; the program supplies these as a struct
- * gateway_program and its listeners. HACKING.md has instructions, and prog/x400gw/main.c is an
- * example. The program's main() calls the functions below to load the configuration, and then to
- * test it or to run the gateway.
+ * gateway_program and its listeners. docs/internals/new-service.md has instructions, and
+ * prog/x400gw/main.c is an example. The program's main() calls the functions below to load the
+ * configuration, and then to test it or to run the gateway.
  *
  * A gateway has no queue. It acknowledges a message to one side only after the other side has
  * accepted it. Each connection has its own thread and all calls block, so responsibility for a

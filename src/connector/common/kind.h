@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The interface that a kind of connector implements. A kind is the code for one method of
  * transferring mail, such as P1 to other MTAs. It fills in a struct connector_kind, which is its
- * only entry point from other directories. HACKING.md has step-by-step instructions.
+ * only entry point from other directories. docs/internals/new-connector.md has instructions.
  *
  * All operations except those in `routing` are called on the event loop, and must not block it.
  *
