@@ -31,6 +31,7 @@ enum {
     SHARED_WAITING_MAX = 2 * ITEMS_AT_ONCE,
     BEHIND_MS = 20,
     UNANSWERED_MS = 200,
+    SAMPLE_MAX = 10000,      /* see count_addresses() */
     KEPT_MS = 5 * 60 * 1000, /* how long a selection or an ended job is kept */
 };
 
@@ -136,10 +137,15 @@ static void addresses_counted(void *ctx, int error)
     job->addresses = NULL;
 }
 
+/* A filter on addresses may match one item of the wrong person, so all its items are counted, which
+ * takes no more reads than an uncached selection. Other selections are usually made in memory. For
+ * them, an evenly spread sample shows the commonest addresses without reading the whole queue. */
 static void count_addresses(struct job *job)
 {
-    struct queue_addresses *addresses =
-        queue_addresses_new(job->task.c, job->items.p, job->count, sizeof(struct job_item));
+    const bool is_sampled = job->count > SAMPLE_MAX && !job->filters_addresses;
+    const size_t step = is_sampled ? (job->count + SAMPLE_MAX - 1) / SAMPLE_MAX : 1;
+    struct queue_addresses *addresses = queue_addresses_new(
+        job->task.c, job->items.p, job->count / step, step * sizeof(struct job_item));
 
     if (!addresses) {
         abandon(job, X4_ENOMEM, "out of memory");
@@ -172,6 +178,7 @@ static void search_ended(void *ctx, int error)
         job->filter = arena_str(&job->task.arena, slice_str(search_redacted_filter(job->search)));
     if (job->count == 0 && json_object_size(job->skipped) == 0)
         job->hints = search_explain(job->search);
+    job->filters_addresses = queue_search_tests_addresses(job->search);
     job->search = NULL;
     if (!error) {
         end_selection(job);

@@ -30,7 +30,8 @@ struct job {
     char user[CONTROL_TEXT];
     int64_t delay_ms, due_ms; /* duration and end of the hold that precedes the command */
 
-    bool is_dry_run; /* The addresses of the selected items are counted too. */
+    bool is_dry_run;        /* The addresses of the selected items are counted too. */
+    bool filters_addresses; /* The items were selected by their senders or recipients. */
     /* For a dry run, while selected() runs. */
     const struct queue_addresses *addresses;
     /* Called to answer the request once the items have been selected. If NULL, the job runs

@@ -312,6 +312,11 @@ void queue_search_clear(struct search *s)
     buf_free(&q->selected);
 }
 
+bool queue_search_tests_addresses(const struct search *s)
+{
+    return search_uses(s, FROM) || search_uses(s, TO);
+}
+
 SEARCH_FIELDS_HANDLER(control_queue_fields, queue_fields)
 
 /* ---- the selection for a job ----------------------------------------------------------------- */

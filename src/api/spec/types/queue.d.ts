@@ -120,7 +120,10 @@ declare namespace Api {
       sender?: Record<string, Integer>;
       recipient?: Record<string, Integer>;
     };
-    /** The number of items whose addresses were counted. Nodes before 0.8.0 count none. */
+    /**
+     * The number of items whose addresses were counted. Unless the filter tests addresses, each node
+     * counts a sample of at most 10000 items. Nodes before 0.8.0 count none.
+     */
     examined?: Integer;
     /** There were too many addresses, so some are omitted, and their counts may be too low. */
     approximate?: true;
