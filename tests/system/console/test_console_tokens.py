@@ -69,6 +69,12 @@ def test_a_mailbox_shows_its_tokens_and_says_that_they_outlast_its_access(consol
     assert warns('user', 'password', 'anna', '--access', 'none', text_input=b'long enough\n')
     assert not warns('set', 'anna', 'access=p7')
     assert warns('set', 'anna', 'access=')
+    closed = {'class': 'mailbox', 'addresses': [mta.place.user('ann')], 'access': 'none'}
+    document = json.dumps({'objects': {mta.place.mailbox('anna'): closed}}).encode()
+    for command, text in ('apply', document), ('import', b'name,access\nanna,none\n'):
+        mta.ctl('set', 'anna', 'access=p7')
+        assert warns(command, '-', text_input=text), command
+        assert not warns(command, '-', text_input=text), 'an unchanged file is applied silently'
     assert erp.ask('GET', 'inbox').status == 200
     assert not warns('set', 'bob', 'access=none')
     assert not warns('set', 'anna', 'access=none', 'enabled=false')

@@ -15,7 +15,9 @@ int apply_document(struct ctl *ctl, const char *file, struct slice text)
     request_add(&r, "file", file);
     request_add_option(&r, "replace");
     r.upload = (struct upload){.content_type = "application/yaml", .body = text};
-    return send_change(&r);
+    if (request_change(&r, show_changes))
+        warn_of_tokens_after_changes(ctl, r.json);
+    return request_end(&r);
 }
 
 int cmd_apply(struct ctl *ctl)

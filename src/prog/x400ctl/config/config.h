@@ -27,6 +27,8 @@ const char *access_in_words(const char *access);
 void show_person(const json_t *person);
 /* Called after access=none, which an operator may expect to lock out applications too. */
 void warn_of_working_tokens(struct ctl *ctl, const char *mailbox);
+/* The same for each mailbox that loses its access by the changes in a response. */
+void warn_of_tokens_after_changes(struct ctl *ctl, const json_t *answer);
 command_fn cmd_member;
 
 /* Reads a password from the first line of a file, or prompts for it if file is NULL. Returns a new

@@ -219,20 +219,53 @@ static void say_tokens(const json_t *person, struct buf *s)
     say("API tokens", s);
 }
 
-void warn_of_working_tokens(struct ctl *ctl, const char *mailbox)
+static bool works_for(const json_t *token, const char *mailbox)
 {
-    const json_t *person = fetch(ctl, "/v1/people", mailbox, NULL);
+    JSON_FOR(item, json_object_get(token, "mailboxes")) {
+        if (conf_dn_equal(x4_json_text_or(item, "mailbox", ""), mailbox))
+            return x4_json_flag(item, "enabled") && x4_json_text_is(token, "state", "active");
+    }
+    return false;
+}
 
-    if (!x4_json_flag(person, "enabled"))
-        return;
-    JSON_FOR(token, json_object_get(person, "tokens")) {
+static void warn_of_tokens(const json_t *tokens, const char *mailbox)
+{
+    JSON_FOR(token, tokens) {
         const char *name = x4_json_text_or(token, "name", "");
 
-        if (x4_json_text_is(token, "state", "active"))
+        if (works_for(token, mailbox))
             complain(0,
-                     "warning: the API token %s still works, because access applies only to P3 "
-                     "and P7; to revoke it, run: x400ctl token revoke %s",
-                     name, name);
+                     "warning: the API token %s still works for the mailbox %s, because access "
+                     "applies only to P3 and P7; to revoke it, run: x400ctl token revoke %s",
+                     name, conf_dn_leaf(mailbox), name);
+    }
+}
+
+void warn_of_working_tokens(struct ctl *ctl, const char *mailbox)
+{
+    warn_of_tokens(fetch(ctl, "/v1/tokens", NULL, NULL), mailbox);
+}
+
+/* null stands for the default, which is none. */
+static bool ends_access(const json_t *change)
+{
+    const json_t *access = json_object_get(json_object_get(change, "attributes"), "access");
+
+    if (!x4_json_text_is(change, "change", "changed"))
+        return false;
+    return json_is_null(json_object_get(access, "to")) || x4_json_text_is(access, "to", "none");
+}
+
+void warn_of_tokens_after_changes(struct ctl *ctl, const json_t *answer)
+{
+    const json_t *tokens = NULL;
+
+    JSON_FOR(change, json_object_get(answer, "changes")) {
+        if (!ends_access(change))
+            continue;
+        if (!tokens && !(tokens = fetch(ctl, "/v1/tokens", NULL, NULL)))
+            return;
+        warn_of_tokens(tokens, x4_json_text_or(change, "object", ""));
     }
 }
 

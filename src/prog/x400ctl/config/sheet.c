@@ -65,7 +65,8 @@ int cmd_import(struct ctl *ctl)
     request_add(&r, "file", strcmp(file, "-") == 0 ? "(standard input)" : file);
     request_add_option(&r, "site");
     request_add_option(&r, "encoding");
-    send_sheet(&r, buf_view(&saved));
+    if (send_sheet(&r, buf_view(&saved)))
+        warn_of_tokens_after_changes(ctl, r.json);
     buf_free(&saved);
     return request_end(&r);
 }
