@@ -15,6 +15,7 @@
 #include "management/queue/item_search.h"
 #include "management/storage/storage.h"
 #include "oraddr/readable.h"
+#include "text/caseless.h"
 
 #include <stdlib.h>
 
@@ -32,7 +33,7 @@ struct party {
 
 /* The people whom one value of the filter matches. */
 struct matches {
-    json_t *people; /* the keys are the results of identity_of() */
+    json_t *people; /* the keys are from put_identity() */
     const struct party *choices[CHOICES];
     size_t choice_count;
 };
@@ -45,13 +46,32 @@ struct affected {
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
-/* The addresses of one mailbox, list or contact all belong to the same person. */
-static const char *identity_of(const struct search *s, const struct party *p)
+/* Appends the value of a filter term that matches only this party. */
+static void put_exact_value(const struct party *p, struct buf *out)
+{
+    if (p->role == MAILBOX)
+        buf_text(out, conf_dn_leaf(p->address));
+    else if (!or_text_internet(slice_str(p->address), out))
+        buf_text(out, p->address);
+}
+
+/* The addresses of one mailbox, list or contact all belong to the same person. So do addresses that
+ * an exact term cannot tell apart, such as those that differ only in case. */
+static void put_identity(const struct search *s, const struct party *p, struct buf *out)
 {
     const struct conf_object *owner =
         p->role == MAILBOX ? NULL : conf_recipient_at(s->directory, p->address);
+    struct buf value;
 
-    return owner ? owner->dn : p->address;
+    if (owner || p->role == MAILBOX) {
+        buf_text(out, owner ? owner->dn : p->address);
+        return;
+    }
+    buf_init(&value, LIMIT_ORADDR_TEXT);
+    put_exact_value(p, &value);
+    caseless_put(buf_view(&value), out);
+    buf_fail(out, value.error);
+    buf_free(&value);
 }
 
 static json_t *short_name(const struct party *p)
@@ -119,6 +139,22 @@ static void add_choice(struct matches *m, const struct party *p, bool is_exact)
     m->choices[is_exact ? 0 : m->choice_count - 1] = p;
 }
 
+/* Returns false if the person is already among the matches, or after an error. */
+static bool add_person(struct search *s, struct matches *m, const struct party *p)
+{
+    const size_t known = json_object_size(m->people);
+    struct buf identity;
+
+    if (!m->people)
+        m->people = json_object();
+    buf_init(&identity, CONTROL_ARENA);
+    put_identity(s, p, &identity);
+    if (json_object_set_new(m->people, buf_cstr(&identity), json_true()))
+        search_check(s, X4_ENOMEM);
+    buf_free(&identity);
+    return json_object_size(m->people) > known;
+}
+
 /* The values of from:ann,bob are tested separately, because they are meant to be two people. */
 static void test_value(struct affected *a, const struct filter_term *term,
                        const struct filter_value *value, const struct party *p)
@@ -127,18 +163,11 @@ static void test_value(struct affected *a, const struct filter_term *term,
     struct matches *m = &a->matches[value->index];
     struct filter_value only = *value;
     struct filter_term single = *term;
-    const char *identity;
 
     only.next = NULL;
     single.values = &only;
-    if (!party_matches(s, &single, p))
+    if (!party_matches(s, &single, p) || !add_person(s, m, p))
         return;
-    identity = identity_of(s, p);
-    if (json_object_get(m->people, identity))
-        return;
-    if (!m->people)
-        m->people = json_object();
-    search_check(s, json_object_set_new(m->people, identity, json_true()) ? X4_ENOMEM : X4_OK);
     single.whole = true;
     add_choice(m, p, party_matches(s, &single, p));
 }
@@ -165,10 +194,7 @@ static json_t *exact_term(const struct party *p)
     struct buf value, term;
 
     buf_init(&value, LIMIT_ORADDR_TEXT);
-    if (p->role == MAILBOX)
-        buf_text(&value, conf_dn_leaf(p->address));
-    else if (!or_text_internet(slice_str(p->address), &value))
-        buf_text(&value, p->address);
+    put_exact_value(p, &value);
     buf_init(&term, CONTROL_ARENA);
     buf_printf(&term, "%s=", role_names[p->role]);
     filter_put_value(buf_view(&value), &term);
@@ -237,7 +263,8 @@ static json_t *notes_json(const struct affected *a)
 {
     const long long unexamined = x4_json_int(a->request, "unexamined");
     const char *reason = a->search.source->fields == queue_fields
-                             ? " They could not be read, or are on a node of an older release."
+                             ? " A large selection is only sampled, and unreadable items and "
+                               "those on a node of an older release are not counted."
                              : "";
     json_t *notes = json_array();
 

@@ -29,6 +29,8 @@ def test_a_station_gets_the_last_hour_again(circuit):
     assert 'Warning' not in screen
     [warning] = x.mta.ctl('aftn', 'again', '--filter', 'to:BAAAFTA', '--dry-run')['affected']['warnings']
     assert sorted(choice['term'] for choice in warning['choices']) == ['to="BAAAFTAA"', 'to="BAAAFTAB"']
+    exact = x.mta.ctl('aftn', 'again', '--filter', 'to="BAAAFTAB"', '--dry-run')
+    assert exact['matched'] == 2 and not exact['affected']['warnings']
     for search in ('find', 'to:BAAAFTAA OR to:BAAAFTAB'), ('cases', '--filter', 'zebra OR ann'):
         assert 'Hint: OR is not an operator' in x.mta.run('aftn', *search)[2]
     for options in [], ['--force']:
@@ -96,6 +98,14 @@ def test_an_action_skips_distress_and_unsuitable_cases(circuit):
     for text, count in (('kind=unknown-originator', 3), ('from:QQAAFTAA -priority:ss', 1), ('alarm:no', 1),
                         ('to:QAAAMHAB', 1), ('address:QQAAFTAB', 1), ('case<3', 2), ('until:-1h', 0)):
         assert len(Api(x.mta).get('/v1/aftn/cases', filter=text)['items']) == count, text
+    affected = x.mta.ctl('aftn', 'act', 'correct', '--from', 'BAAAFTAA', '--filter', 'from:QQAAFTA',
+                         '--dry-run')['affected']
+    choices = affected['warnings'][0]['choices']
+    assert [(party['name'], party['count']) for party in affected['from']['commonest']] == [
+        ('QQAAFTAA', 1), ('QQAAFTAB', 1)]
+    for choice in choices:
+        found = Api(x.mta).get('/v1/aftn/cases', filter=choice['term'])['items']
+        assert {case['message']['origin'].split()[-1] for case in found} == {choice['name']}
     assert 'no open case matches' in x.mta.run('aftn', 'act', 'close', '--filter', 'kind=unconfimed')[2]
     status, out, _ = x.mta.run('aftn', 'act', 'forget', '--filter', 'since:-1h')
     assert status == 1 and out.startswith('0 cases') and 'offers only correct, tell-originator' in out

@@ -75,9 +75,42 @@ def test_the_question_shows_it_and_piped_output_does_not(mta):
         status, out, err = mta.run(*command.split(), '--dry-run')
         assert status == 0 and 'would be' in out and 'joanna' not in out and ' from joanna\n' in err
     first, _, last = (entry['id'] for entry in mta.entries('bob'))
-    screen = at_terminal(mta, 'mailbox', 'delete', 'bob', first, last)[1]
-    assert re.search(r'1 from ann\s+1 from joanna', screen)
+    shown = re.findall(r'(?m)^ *(\d+) ', mta.run('--brief', 'mailbox', 'list', 'bob')[1])
+    for entries in (first, last), ('first', 'last'), (shown[0], shown[-1]):
+        screen = at_terminal(mta, 'mailbox', 'delete', 'bob', *entries)[1]
+        assert re.search(r'1 from ann\s+1 from joanna', screen) and 'not included' not in screen, entries
+    status, screen = at_terminal(mta, 'mailbox', 'delete', 'nobody', first, last)
+    assert status == 1 and screen.count('nobody') == 1, screen
     assert mta.run('queue', 'delete', '--filter', 'from:ann') == (0, '3 deleted, 0 refused\n', '')
+
+
+def test_spellings_that_no_term_can_tell_apart_are_one_person(mta):
+    def people(*senders):
+        body = {'list': 'queue', 'filter': 'from:karl', 'from': dict.fromkeys(senders, 1)}
+        return [len(warning['choices']) for warning in Api(mta).post('/v1/affected', body)['warnings']]
+
+    assert people('/S=Karl/ADMD= /C=FR/', '/S=KARL/ADMD= /C=FR/') == []
+    assert people('/RFC-822=karl(a)example.org/O=One/ADMD= /C=GB/',
+                  '/RFC-822=Karl(a)example.org/O=Two/ADMD= /C=GB/') == []
+    assert people('/S=Karl/ADMD= /C=FR/', '/S=KARL/ADMD= /C=FR/', '/S=Karl/ADMD= /C=DE/') == [2]
+
+
+def test_orphans_are_described_before_they_are_deleted(mta):
+    mta.ctl('delete', 'bob', '--force')
+    status, screen = at_terminal(mta, 'orphans', 'delete', mta.ctl('orphans', 'list')[0]['id'])
+    assert status == 1 and re.search(r'2 from ann\s+1 from joanna\s.*\[y/N\]', screen, re.DOTALL), screen
+
+
+def test_an_unreadable_item_is_not_taken_for_a_report(office):
+    mta = office.start().mta
+    with office.peer.client() as client:
+        client.bind('paris', office.peer.place.password)
+        client.transfer(bytes([0xa0, 3, 2, 1, 1]))
+        client.release()
+    preview = dry_run(mta, 'queue delete', 'kind:quarantine')
+    assert preview['matched'] == 1 and counts(preview['affected'], 'from') == {}
+    [note] = preview['affected']['notes']
+    assert '1 item are not included' in note and 'unreadable' in note
 
 
 def test_items_of_an_older_node_and_wrong_requests(mta):
@@ -134,11 +167,14 @@ def test_syntax_of_other_products_is_explained(mta):
 def test_every_search_has_the_hint_on_standard_error(mta):
     for command in ('track', 'events', 'queue list', 'archive list', 'mailbox list', 'mailbox list bob',
                     'people', 'queue hold', 'queue delete --dry-run', 'archive resend --dry-run',
-                    'mailbox delete --all-mailboxes'):
+                    'mailbox delete --all-mailboxes', 'mailbox export bob --format mbox',
+                    'archive export --format mbox'):
         plain = mta.run(*command.split(), '--filter', 'zebra')
         status, out, err = mta.run(*command.split(), '--filter', 'zebra AND ann')
         assert err.count('Hint: AND is not an operator') == 1 and 'Hint' not in plain[2], command
         assert (status, out) == plain[:2]
+    status, mbox, err = mta.run('mailbox', 'export', 'bob', '--format', 'mbox', '--filter', 'from:joanna')
+    assert (status, err) == (0, '') and mbox.startswith('From ')
     assert 'set until to' in mta.run('track', '--since', '2020-12-01', '--until', '2020-12-01')[2]
 
 

@@ -6,28 +6,33 @@
 #include "prog/x400ctl/request/bulk.h"
 #include "prog/x400ctl/request/paging.h"
 
-/* A word that is not the number of an entry, such as "last", is counted as unexamined. */
-static void show_named(struct ctl *ctl)
+/* An entry that does not exist is reported, but does not prevent the deletion of the others. */
+static int confirm_named(struct ctl *ctl)
 {
-    struct request r = mailbox_request(ctl, "GET", ctl->args.word[0], NULL);
     struct affected affected = affected_begin(ctl, "entries");
-    const json_t *entries = request_fetch(&r, NULL);
+    int status = EXIT_DONE;
+    const char *mailbox = resolve(ctl, "mailbox", ctl->args.word[0], &status);
 
-    for (size_t i = 1; entries && i < ctl->args.word_count; i++)
-        affected_add_entry(&affected, find_item(entries, "id", ctl->args.word[i]));
-    if (entries)
-        affected_show(affected_describe(&affected));
+    if (status != EXIT_DONE)
+        return status;
+    for (size_t i = 1; i < ctl->args.word_count; i++) {
+        struct request r = mailbox_request(ctl, "GET", mailbox, ctl->args.word[i]);
+
+        if (request_send(&r))
+            affected_add_entry(&affected, r.json);
+        request_end(&r);
+    }
+    affected_show(affected_describe(&affected));
+    return confirm_deletion(&ctl->args, (long long)ctl->args.word_count - 1, ctl->args.word[0]);
 }
 
 static int delete_named(struct ctl *ctl)
 {
-    const long long count = (long long)ctl->args.word_count - 1;
-    int worst = EXIT_DONE;
+    const bool has_several_entries = ctl->args.word_count > 2;
+    int worst = has_several_entries && may_ask(&ctl->args) ? confirm_named(ctl) : EXIT_DONE;
 
-    if (count > 1 && may_ask(&ctl->args))
-        show_named(ctl);
-    if (count > 1 && confirm_deletion(&ctl->args, count, ctl->args.word[0]) != EXIT_DONE)
-        return EXIT_REFUSED;
+    if (worst != EXIT_DONE)
+        return worst;
     for (size_t i = 1; i < ctl->args.word_count; i++) {
         struct request r = mailbox_request(ctl, "DELETE", ctl->args.word[0], ctl->args.word[i]);
 

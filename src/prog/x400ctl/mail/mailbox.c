@@ -335,11 +335,24 @@ static void warn_of_eml_name(const struct ctl *ctl)
                  "warning: the output is BER; to convert it for a mail client, add --format eml");
 }
 
+/* An mbox has no room for hints, so a search tells whether the filter matches anything. */
+static int warn_if_nothing_matches(struct request *mailbox)
+{
+    struct request r = same_entry_request(mailbox, "GET", "/entries");
+
+    request_add_option(&r, "filter");
+    if (request_pages(&r, 1, 1) && json_array_size(json_object_get(r.json, "items")) == 0)
+        complain(0, "warning: no entries match the filter");
+    return request_end(&r);
+}
+
 int cmd_mailbox_export(struct ctl *ctl)
 {
     const char *entry = ctl->args.word_count > 1 ? ctl->args.word[1] : NULL;
     struct request r = mailbox_request(ctl, "GET", ctl->args.word[0], entry);
 
+    if (!entry && args_option(&ctl->args, "filter"))
+        r.status = warn_if_nothing_matches(&r);
     if (!entry || args_word(&ctl->args, "format", 0) || args_option(&ctl->args, "filter"))
         return export_as_mail(&r, entry != NULL);
     if (!args_option(&ctl->args, "part"))

@@ -48,7 +48,9 @@ export function useAffected(selection?: Api.SelectedAddresses) {
   );
   const description = question && view === question ? data : undefined;
   // The action must not be confirmed before a warning has had the chance to appear.
-  return { description, error, isPending: Boolean(question) && !description && !error };
+  const isPending = Boolean(question) && !description && !error;
+  // An x400d before 0.8.0 lacks the route, but the action itself works.
+  return { description, error: error?.status === 404 ? undefined : error, isPending };
 }
 
 export type Affected = ReturnType<typeof useAffected>;
