@@ -285,6 +285,42 @@ static void early_calls_grow_and_do_not_count(void **state)
     pair_free(&p);
 }
 
+static const struct io_ops *simulated_ops;
+static int64_t clock_lead_ms;
+
+static int64_t leading_now(struct io *io)
+{
+    return simulated_ops->now(io) + clock_lead_ms;
+}
+
+/* The real event loop updates its cached time whenever a timer is started. */
+static void set_timer_and_tick(struct io_timer *timer, int64_t delay_ms)
+{
+    clock_lead_ms += delay_ms > 0;
+    simulated_ops->timer_set(timer, delay_ms);
+}
+
+/* The rejection takes more than a second, so it starts the timer of the extra attempts again. */
+static void the_logged_delay_is_exact_although_the_clock_ticks(void **state)
+{
+    struct pair *p = pair_of("", "");
+    struct io *io = p->a.io;
+    struct io_ops ticking = *io->ops;
+
+    (void)state;
+    ticking.now = leading_now;
+    ticking.timer_set = set_timer_and_tick;
+    simulated_ops = io->ops;
+    io->ops = &ticking;
+    site_change(&p->b, "{\"enabled\": false}");
+    sim_distance(p->net, 300);
+    site_send(&p->a, &short_one);
+    pair_advance(p, 3 * SECOND);
+    assert_int_equal(site_events(&p->a, EVENT_OPEN_RETRY), 1);
+    assert_true(site_event_says(&p->a, EVENT_OPEN_RETRY, "\"seconds\":2,"));
+    pair_free(&p);
+}
+
 /* ---- a peer that calls us, but refuses our calls --------------------------------------------- */
 
 static void a_peer_that_stays_busy_is_called_often_and_logged_seldom(void **state)
@@ -649,6 +685,7 @@ int main(void)
         cmocka_unit_test(a_refused_message_is_retried_soon_and_not_returned),
         cmocka_unit_test(a_short_outage_costs_seconds_unless_an_interval_is_set),
         cmocka_unit_test(early_calls_grow_and_do_not_count),
+        cmocka_unit_test(the_logged_delay_is_exact_although_the_clock_ticks),
         cmocka_unit_test(a_peer_that_stays_busy_is_called_often_and_logged_seldom),
         cmocka_unit_test(a_call_after_the_correction_ends_the_wait),
         cmocka_unit_test(its_calls_do_not_put_off_the_planned_attempt),

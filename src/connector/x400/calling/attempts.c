@@ -263,12 +263,11 @@ static enum x400_failure_effect plan_retry(struct x400_connector *c, const struc
 }
 
 static void log_failure(struct x400_connector *c, const struct x400_assoc *a,
-                        const struct x400_failure *failure, unsigned attempt)
+                        const struct x400_failure *failure, unsigned attempt, int64_t delay)
 {
     const struct x400_profile *p = &c->profile;
     const char *local = a && *a->local_text ? a->local_text : "any";
     const int limit = p->max_open_retries == MTA_OPENS_UNLIMITED ? 0 : p->max_open_retries;
-    const int64_t delay = c->retry.wait.until - x400_now(c->x);
     json_t *refusal = failure->mismatch ? x400_failure_json(failure, p) : NULL;
     /* A partner that does not know our source address reports a wrong name or password. */
     const char *cause = x4_json_text(refusal, "fix") ? x4_json_text(refusal, "summary") : NULL;
@@ -292,6 +291,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     const char *text = failure.text;
     const struct x400_profile *p = &c->profile;
     const unsigned attempt = c->retry.failures + 1;
+    const int64_t failed_at = x400_now(c->x); /* Starting a timer may advance the clock. */
     struct x400_source_mismatch mismatch;
     enum x400_failure_effect effect;
 
@@ -311,7 +311,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
         return;
     }
     if (x400_failure_is_new(c, failure.cause))
-        log_failure(c, a, &failure, attempt);
+        log_failure(c, a, &failure, attempt, c->retry.wait.until - failed_at);
     keep_failure(c, &failure);
     if (effect == X400_COUNTED)
         mta_queue_open_failed(c->x->mta, c->base.queue, p->max_open_retries, text);
