@@ -29,20 +29,21 @@ enum { THROTTLE_LOG_PERIOD_MS = 10 * 60 * 1000 };
 
 static inline bool throttle_is_muted(const struct throttle_log *log, int64_t now_ms)
 {
-    return log->next_ms > now_ms;
+    return log->has_logged && log->next_ms > now_ms;
 }
 
 /* Counts a line, and returns true if it may be logged: `lines` at once, and after that one in each
- * period. now_ms is monotonic. */
+ * period. now_ms may be monotonic or the wall clock. */
 static inline bool throttle_may_log(struct throttle_log *log, int64_t now_ms, int lines,
                                     int period_ms)
 {
-    /* A time of 0 would shorten the first burst on a host that has just booted. */
-    const int64_t next_ms = log->has_logged ? log->next_ms : INT64_MIN;
-
+    if (!log->has_logged) /* A time of 0 would shorten the first burst just after a boot. */
+        log->next_ms = INT64_MIN;
+    if (log->next_ms > now_ms + period_ms) /* The clock has been set back. */
+        log->next_ms = now_ms;
     if (throttle_is_muted(log, now_ms))
         return false;
-    log->next_ms = throttle_count(next_ms, now_ms, period_ms, lines - 1);
+    log->next_ms = throttle_count(log->next_ms, now_ms, period_ms, lines - 1);
     log->has_logged = true;
     return true;
 }

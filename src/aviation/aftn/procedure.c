@@ -4,7 +4,6 @@
 #include "aviation/aftn/numbers.h"
 
 #include "base/scan.h"
-#include "base/throttle.h"
 #include "base/units.h"
 
 enum {
@@ -13,11 +12,11 @@ enum {
     /* These limits keep a bad circuit from flooding the journal and the control position. A faulty
      * message beyond the limit is not counted, so the next good message reveals a gap in the
      * sequence, and the missing message is requested then. */
-    NOISE_BURST = 10,
+    NOISE_BURST = 11,
     NOISE_PERIOD_MS = MINUTE_MS,
-    FAULT_BURST = 100,
+    FAULT_BURST = 101,
     FAULT_PERIOD_MS = 10 * SECOND_MS,
-    CASE_BURST = 20,
+    CASE_BURST = 21,
     CASE_PERIOD_MS = 10 * MINUTE_MS,
 };
 
@@ -151,16 +150,6 @@ static void note_check(struct aftn_procedure *p, const struct aftn_arrival *a,
 
 /* ---- events ---------------------------------------------------------------------------------- */
 
-static bool is_within(int64_t *next_ms, int64_t now_ms, int period_ms, int burst)
-{
-    if (*next_ms > now_ms + period_ms) /* The clock has been set back. */
-        *next_ms = now_ms;
-    if (*next_ms > now_ms)
-        return false;
-    *next_ms = throttle_count(*next_ms, now_ms, period_ms, burst);
-    return true;
-}
-
 static uint64_t fingerprint_of(const struct aftn_arrival *a)
 {
     return aftn_fingerprint(a->message, a->form);
@@ -237,7 +226,7 @@ static void take_fault(struct aftn_procedure *p, const struct aftn_arrival *a, b
     }
     /* Only a message that is asked for again can do without its case. */
     if (!r->is_counted || !r->is_asked ||
-        is_within(&p->case_ms, a->now_ms, CASE_PERIOD_MS, CASE_BURST))
+        throttle_may_log(&p->case_log, a->now_ms, CASE_BURST, CASE_PERIOD_MS))
         r->fault = AFTN_UNREADABLE;
 }
 
@@ -328,10 +317,10 @@ struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const stru
     struct aftn_reaction r = {.acknowledge = is_numbered};
 
     if (!a->is_file && !is_ours && (a->form == AFTN_NOISE || !has_head)) {
-        if (is_within(&p->noise_ms, a->now_ms, NOISE_PERIOD_MS, NOISE_BURST))
+        if (throttle_may_log(&p->noise_log, a->now_ms, NOISE_BURST, NOISE_PERIOD_MS))
             r.action = is_fault ? "noise" : on_form[a->form].action;
     } else if (a->is_file || !is_fault || (is_last && !p->doubts.is_last_asked) ||
-               is_within(&p->fault_ms, a->now_ms, FAULT_PERIOD_MS, FAULT_BURST)) {
+               throttle_may_log(&p->fault_log, a->now_ms, FAULT_BURST, FAULT_PERIOD_MS)) {
         if (is_numbered && is_repetition(p, a))
             r.action = "duplicate, not relayed again";
         else if (is_last && is_filed_anew(p, a))

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "aviation/aftn/service.h"
+#include "base/throttle.h"
 
 /* The channel parameters that are agreed between the two stations. */
 struct aftn_agreement {
@@ -56,7 +57,7 @@ struct aftn_procedure {
     /* These flags limit the warnings about duplicates and reused numbers to one for each repetition
      * request. */
     bool has_reported_copies, has_reported_old_numbers;
-    int64_t noise_ms, fault_ms, case_ms; /* rate limiter state (base/throttle.h) */
+    struct throttle_log noise_log, fault_log, case_log;
 };
 
 /* The reason why an operator must review a message or the channel. */

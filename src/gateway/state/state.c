@@ -3,6 +3,7 @@
  * All threads share one connection under a lock. */
 #include "gateway/state/sql.h"
 
+#include "base/throttle.h"
 #include "gateway/core/observations.h"
 #include "gateway/state/expiry_clock.h"
 #include "os/flush/flush.h"
@@ -46,9 +47,9 @@ struct state {
     struct state *reader; /* the read-only connection for long queries, or NULL */
     const char *texts[STATEMENTS]; /* the SQL of each prepared statement */
     sqlite3_stmt *statements[STATEMENTS];
-    unsigned depth;       /* the transaction nesting depth of the thread that holds the lock */
-    int failure;          /* the first error in the current transaction */
-    int64_t silent_until; /* No further failure is logged before this time. */
+    unsigned depth; /* the transaction nesting depth of the thread that holds the lock */
+    int failure;    /* the first error in the current transaction */
+    struct throttle_log failure_log;
 };
 
 /* The version covers the SQL tables and the format of all their rows. It is stored as SQLite's
@@ -333,14 +334,13 @@ static int check(struct state *s, int result)
 {
     if (result == SQLITE_OK)
         return X4_OK;
-    if (clock_ms() >= s->silent_until) {
+    if (throttle_may_log(&s->failure_log, clock_ms(), 1, MINUTE_MS)) {
         const int cause = log_vfs_errno(s->db, result);
         struct why why;
 
         if (state_check_directory(s, &why) == X4_OK)
             why_set(&why, X4_EIO, "%s", cause ? strerror(cause) : sqlite3_errstr(result));
         GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED, EV_STR("detail", why.text));
-        s->silent_until = clock_ms() + (int64_t)60 * SECOND_MS;
     }
     s->failure = X4_EIO;
     observe_suspicion(s->gateway, FAULT_INBOUND);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/flow.h"
+#include "base/throttle.h"
 #include "base/units.h"
 #include "conf/directory/index/served.h"
 #include "management/common/task.h"
@@ -24,11 +25,11 @@ enum { KNOWN_GATEWAYS_MAX = 64, RECENT_SENDERS = 32, SILENCE_MS = 8 * SECOND_MS 
 
 /* Limits how many of a gateway's events are stored, see records.c. */
 struct allowance {
-    int64_t spent_until[GATEWAY_EVENTS]; /* monotonic time, for each event number */
-    uint64_t senders[RECENT_SENDERS];    /* ring buffer of hashes of recently rejected senders */
+    struct throttle_log logs[GATEWAY_EVENTS]; /* for each event number */
+    uint64_t senders[RECENT_SENDERS];         /* ring of hashes of recently rejected senders */
     unsigned next_sender;
-    int64_t folded;     /* number of suppressed events that have not been reported yet */
-    int64_t summary_at; /* monotonic time at which to report the suppressed events */
+    int64_t folded; /* number of suppressed events that have not been reported yet */
+    struct throttle_log summary_log; /* for the event that reports them */
 };
 
 struct known_gateway {

@@ -29,7 +29,6 @@ enum {
     ADDRESS_MOST = 320, /* RFC 5321 4.5.3.1 */
     BURST = 300,
     TRICKLE_MS = 30 * SECOND_MS,
-    MENTION_MS = 10 * MINUTE_MS,
     LATE_MS = 5 * SECOND_MS,
     PUBLISHED_DEFERRALS = 32,
 };
@@ -95,23 +94,25 @@ static bool was_refused_lately(const struct allowance *a, uint64_t sender)
     return false;
 }
 
-/* Each stored event spends TRICKLE_MS of the future, and at most BURST of them may be spent ahead.
- * A sender who has just been refused may use only half of that, so that one sender's flood leaves
- * room for the refusals of others. */
+/* It takes TRICKLE_MS to earn back one event, so the limit is tested at an earlier time. */
+static bool is_half_spent(const struct throttle_log *log, int64_t now)
+{
+    return throttle_is_muted(log, now - (int64_t)(BURST / 2) * TRICKLE_MS);
+}
+
+/* A sender who has just been refused may use only half of the burst, so that one sender's flood
+ * leaves room for the refusals of others. */
 static bool allows(struct allowance *a, int number, const char *sender, int64_t now)
 {
-    int64_t *until = &a->spent_until[number - GATEWAY_EVENT_FIRST];
+    struct throttle_log *log = &a->logs[number - GATEWAY_EVENT_FIRST];
     const uint64_t hash = hash_caseless(HASH_START, slice_str(sender));
     const bool is_refusal = number == EVENT_GATEWAY_MAIL_REFUSED;
     const bool is_again = is_refusal && was_refused_lately(a, hash);
 
-    if (*until < now)
-        *until = now;
-    if (*until - now >= (int64_t)(is_again ? BURST / 2 : BURST) * TRICKLE_MS) {
+    if ((is_again && is_half_spent(log, now)) || !throttle_may_log(log, now, BURST, TRICKLE_MS)) {
         a->folded++;
         return false;
     }
-    *until += TRICKLE_MS;
     if (is_refusal && !is_again)
         a->senders[a->next_sender++ % RECENT_SENDERS] = hash;
     return true;
@@ -120,14 +121,14 @@ static bool allows(struct allowance *a, int number, const char *sender, int64_t 
 void records_log_suppressed(struct gateways *all, struct known_gateway *k)
 {
     struct allowance *a = &k->allowance;
+    const int64_t now = control_now(all->task.c);
 
-    if (!a->folded || control_now(all->task.c) < a->summary_at)
+    if (!a->folded || !throttle_may_log(&a->summary_log, now, 1, THROTTLE_LOG_PERIOD_MS))
         return;
     CONTROL_EVENT(all->task.c, EVENT_GATEWAY_EVENTS_FOLDED, EV_STR("gateway", k->dn),
                   EV_STR("connector", gateway_connector(all->task.c, k)),
                   EV_INT("count", a->folded));
     a->folded = 0;
-    a->summary_at = control_now(all->task.c) + MENTION_MS;
 }
 
 /* ---- tracking -------------------------------------------------------------------------------- */

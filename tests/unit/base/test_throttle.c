@@ -29,10 +29,22 @@ static void a_burst_is_logged_and_then_one_line_in_each_period(void **state)
     }
 }
 
+static void a_clock_that_is_set_back_does_not_mute_the_log(void **state)
+{
+    struct throttle_log log = {0};
+
+    (void)state;
+    assert_true(throttle_may_log(&log, 60000, 1, PERIOD_MS));
+    assert_true(throttle_may_log(&log, 5000, 1, PERIOD_MS));
+    assert_false(throttle_may_log(&log, 5999, 1, PERIOD_MS));
+    assert_true(throttle_may_log(&log, 6000, 1, PERIOD_MS));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_burst_is_logged_and_then_one_line_in_each_period),
+        cmocka_unit_test(a_clock_that_is_set_back_does_not_mute_the_log),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

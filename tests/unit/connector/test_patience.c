@@ -364,18 +364,13 @@ static void test_priority_order_keeps_the_time_limit(void **state)
 
 /* Several peers begin TSDUs as long as they may be, and stop. Together they get what there is; who
  * has more than his share when it is used up is ended, and the others stay. */
-static void test_memory_of_all(void **state)
+static void use_up_memory(struct pair *pair)
 {
     enum { PEERS = 6 };
     static uint8_t dt[65535] = {3, 0, 255, 255, 2, 0xf0, 0};
-    const struct pair_options options = {.a_server = "receive-memory: 2, mta-password: own",
-                                         .a_connector = CONNECTOR,
-                                         .b_connector = "schedule: never"};
-    struct pair *pair = pair_new(&options);
     struct puppet p[PEERS];
     unsigned left = 0;
 
-    (void)state;
     for (int i = 0; i < PEERS; i++) {
         p[i] = (struct puppet){.packets = PUPPET_ALL, .checkpoint_kib = 1};
         puppet_call(&p[i], pair);
@@ -393,9 +388,26 @@ static void test_memory_of_all(void **state)
         left += p[i].conn != NULL;
     assert_true(left >= 2 && left < PEERS);
     assert_int_equal(site_associations(&pair->a), left);
-    assert_int_equal(site_events(&pair->a, 20047), 1); /* however many had to go */
     for (int i = 0; i < PEERS; i++)
         puppet_end(&p[i]);
+}
+
+static void test_memory_of_all(void **state)
+{
+    const struct pair_options options = {.a_server = "receive-memory: 2, mta-password: own",
+                                         .a_connector = CONNECTOR,
+                                         .b_connector = "schedule: never"};
+    struct pair *pair = pair_new(&options);
+
+    (void)state;
+    use_up_memory(pair);
+    assert_int_equal(site_events(&pair->a, 20047), 1); /* however many had to go */
+    pair_advance(pair, 40 * SECOND);
+    use_up_memory(pair);
+    assert_int_equal(site_events(&pair->a, 20047), 1);
+    pair_advance(pair, 40 * SECOND);
+    use_up_memory(pair);
+    assert_int_equal(site_events(&pair->a, 20047), 2); /* once a minute while it goes on */
     pair_free(&pair);
 }
 

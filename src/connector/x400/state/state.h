@@ -248,7 +248,7 @@ struct x400 {
     unsigned outage_count;      /* connectors that have a timer for extra attempts */
     struct x400_used_tokens *replay;
     uint64_t memory; /* of all stacks, octets */
-    int64_t memory_told_until;
+    struct throttle_log memory_log;
     enum x400_room room;
     uint64_t receiving; /* octets set aside for receptions */
     struct io_timer *room_timer;

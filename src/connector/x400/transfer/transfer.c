@@ -476,11 +476,10 @@ void x400_receive_shed(struct x400_assoc *a)
 {
     struct x400 *x = a->x;
 
-    if (x400_now(x) >= x->memory_told_until)
+    if (throttle_may_log(&x->memory_log, x400_now(x), 1, MINUTE_MS))
         LOG_EVENT(x->log, x400_wall(x), EVENT_RECEIVE_MEMORY, EV_STR("peer", a->peer_text),
                   EV_INT("association", a->number), EV_STR("connector", x400_assoc_dn(a)),
                   EV_INT("limit", conf_int(mta_server(x->mta), "receive-memory")));
-    x->memory_told_until = x400_now(x) + MINUTE_MS;
     x400_assoc_abort(a, "the association is using too much memory");
 }
 

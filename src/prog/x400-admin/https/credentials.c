@@ -6,6 +6,7 @@
 #include "prog/x400-admin/https/https.h"
 
 #include "base/error.h"
+#include "base/throttle.h"
 #include "base/units.h"
 #include "daemon/certificate_file.h"
 #include "prog/x400-admin/accounts/secret.h"
@@ -38,7 +39,7 @@ struct tls {
     struct certificate_keeper keeper;
     struct certificate_file own, client_ca, peers[CONF_PEERS];
     char made_certificate[PATH_MAX], made_key[PATH_MAX]; /* paths of the self-signed pair */
-    time_t warned;
+    struct throttle_log expiry_log;
 };
 
 /* ---- credentials of GnuTLS ------------------------------------------------------------------- */
@@ -293,14 +294,14 @@ void https_free(struct tls **tls)
 static void warn_of_end(struct console *c)
 {
     const struct lifetime life = tls_bundle_lifetime(c->tls->own.in_use);
-    const time_t now = time(NULL), end = life.ends_ms / SECOND_MS;
+    const int64_t now_ms = (int64_t)time(NULL) * SECOND_MS;
+    const time_t end = life.ends_ms / SECOND_MS;
     char day[32];
     struct tm tm;
 
-    if (!lifetime_needs_warning(life, CREDENTIAL_WARNING_MS, (int64_t)now * SECOND_MS) ||
-        now - c->tls->warned < DAY_S)
+    if (!lifetime_needs_warning(life, CREDENTIAL_WARNING_MS, now_ms) ||
+        !throttle_may_log(&c->tls->expiry_log, now_ms, 1, DAY_MS))
         return;
-    c->tls->warned = now;
     strftime(day, sizeof(day), "%F", gmtime_r(&end, &tm));
     AUDIT(c, EVENT_CERTIFICATE_ENDS, EV_STR("file", c->tls->own.source.path), EV_STR("day", day));
 }
