@@ -33,6 +33,12 @@ static void keep_result(json_t *results, const struct store_track *record)
     json_array_append_new(results, result);
 }
 
+static void note_transfer(json_t *earlier_results)
+{
+    JSON_FOR(result, earlier_results)
+        json_object_set_new(result, "precedes-transfer", json_true());
+}
+
 static bool filter_record(void *ctx, const struct store_track *record)
 {
     const struct record_filter *filter = ctx;
@@ -41,6 +47,8 @@ static bool filter_record(void *ctx, const struct store_track *record)
         return false;
     if (filter->results && slice_has_prefix(record->action, "reported-"))
         keep_result(filter->results, record);
+    if (slice_eq(record->action, SLICE_LIT("transfer-out")))
+        note_transfer(filter->results);
     return filter->each(filter->ctx, record);
 }
 

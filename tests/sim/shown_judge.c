@@ -30,6 +30,7 @@ struct result {
     bool is_delivery, is_handover;
     bool has_list_history;
     bool went_by_1984;
+    bool precedes_transfer; /* Its record comes before that of a confirmed transfer. */
 };
 
 /* A recipient of the letter, or another address that a report names. */
@@ -172,6 +173,7 @@ static void add_recorded_result(struct case_ *c, const json_t *detail)
                       .true_number = x4_json_int(detail, "recipient"),
                       .is_delivery = x4_json_flag(detail, "delivered"),
                       .has_list_history = x4_json_flag(detail, "list-member"),
+                      .precedes_transfer = x4_json_flag(detail, "precedes-transfer"),
                   });
 }
 
@@ -421,6 +423,9 @@ static bool was_still_queued(const struct case_ *c, const struct result *result)
 {
     bool has_arrived = false;
 
+    /* An arrival is logged only after its commit, so the events may be in the opposite order. */
+    if (result->precedes_transfer)
+        return true;
     SIM_NOTES(n, c->world)
     {
         const bool ends_item = n->seen == SIM_SENT || n->seen == SIM_GIVEN_UP;
