@@ -16,9 +16,10 @@ def deps_on_a_bare_host(tmp_path):
     """Returns a function that gives the exit status, the output, and the commands for root."""
     log = tmp_path / 'commands'
     log.touch()
+    script = re.sub('/run/systemd/system|/usr/sbin(?=/policy)', str(tmp_path / 'absent'), DEPS.read_text())
     fakes = {'dpkg-query': '', 'apt-get': 'exit 1', 'id': 'echo 1000', 'sudo': f'echo "$*" >>{log}',
              'progress': 'shift; "$@"',
-             'deps': re.sub('/(lib|etc)/systemd/system', str(tmp_path), DEPS.read_text())}
+             'deps': re.sub('/(lib|etc)/systemd/system', str(tmp_path), script)}
     for name, script in fakes.items():
         (tmp_path / name).write_text(f'#!/bin/sh\n{script}\n')
         (tmp_path / name).chmod(0o755)
@@ -61,3 +62,10 @@ def test_exactly_the_listed_units_are_masked(deps, typed, tmp_path):
 def test_the_packages_for_the_readme_need_no_confirmation(deps):
     status, said, commands = deps('build', 'no\n')
     assert status == 0 and 'satisfy' in commands and QUESTION not in said and 'ln -s' not in commands
+
+
+def test_servers_with_init_scripts_stay_off_without_systemd(deps):
+    status, _, commands = deps('test-all')
+    assert status == 0 and re.search(r'tee \S+/policy-rc.d.*satisfy', commands, re.S)
+    disabled = set(re.findall(r'update-rc.d (\S+) disable', commands))
+    assert disabled == {'opendkim', 'rabbitmq-server', 'ser2net', 'ssh'}
