@@ -478,6 +478,15 @@ void control_end_change(struct control *c)
         refuse_change(c->changing, X4_EBUSY);
 }
 
+static int check_releases(struct control *c, const struct prepared *p, char *text, size_t size)
+{
+    int error = new_attribute_check_nodes(c, p->new_attribute, text, size);
+
+    if (!error)
+        error = gateways_check_releases(c, p->new_swim_attribute, text, size);
+    return error ? error : gateways_check_releases(c, p->new_gateway_attribute, text, size);
+}
+
 void control_change(void *ctx, const struct admin_change *request, struct admin_reply *reply)
 {
     struct control *c = ctx;
@@ -501,11 +510,7 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
         error = control_prepare(c, &prepared, text, sizeof(text));
     }
     if (!error)
-        error = new_attribute_check_nodes(c, ((struct prepared *)prepared.prepared)->new_attribute,
-                                          text, sizeof(text));
-    if (!error)
-        error = gateways_check_swim_releases(
-            c, ((struct prepared *)prepared.prepared)->new_swim_attribute, text, sizeof(text));
+        error = check_releases(c, prepared.prepared, text, sizeof(text));
     if (error)
         admin_reply_error(reply, error, "%s", *text ? text : x4_strerror(error));
     else

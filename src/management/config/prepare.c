@@ -156,6 +156,7 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
     if (store_is_shared(control_store(c)))
         p->new_attribute = new_attribute_find(change->diff);
     p->new_swim_attribute = new_attribute_find_in_class(change->diff, CONF_SWIM_GATEWAY);
+    p->new_gateway_attribute = new_attribute_find_in_class(change->diff, CONF_GATEWAY);
     p->files = trust_try_files(mta_io(c->p.mta), change->before, change->after,
                                mta_settings_server(p->settings), &p->large_files);
     change->prepared = p;

@@ -17,8 +17,9 @@ struct prepared {
     bool needs_preview;    /* The change may end as a dry run, and may affect routing. */
     struct impact *impact;
     const struct new_attribute *new_attribute; /* result of new_attribute_find(); may be NULL */
-    const struct new_attribute *new_swim_attribute; /* which every x400swim must support */
-    json_t *files;                                  /* the certificate files that the change adds */
+    const struct new_attribute *new_swim_attribute;    /* which every x400swim must support */
+    const struct new_attribute *new_gateway_attribute; /* which every x400gw must support */
+    json_t *files; /* the certificate files that the change adds */
     struct trust_read_ahead *large_files;
 };
 

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Each x400swim reads the objects of all SWIM gateways. If any of them has an unknown attribute, it
- * keeps its previous settings, and so misses later changes to its targets and address tables. */
+/* Each x400swim or x400gw reads the objects of all gateways of its kind. If any of them has an
+ * unknown attribute, it keeps its previous settings, and so misses all later changes. */
 #include "management/gateways/releases.h"
 
 #include "base/error.h"
 #include "base/json.h"
+#include "management/common/context.h"
 #include "management/gateways/gateways.h"
 
 #include <stdio.h>
 
-int gateways_check_swim_releases(struct control *c, const struct new_attribute *added, char *text,
-                                 size_t size)
+int gateways_check_releases(struct control *c, const struct new_attribute *added, char *text,
+                            size_t size)
 {
     json_t *gateways;
     int error = X4_OK;
@@ -20,10 +21,12 @@ int gateways_check_swim_releases(struct control *c, const struct new_attribute *
     gateways = gateways_list(c);
     JSON_FOR(gateway, gateways) {
         const char *version = x4_json_text(gateway, "version");
-        const bool is_swim = x4_json_text(gateway, "default-originator") != NULL;
+        const struct conf_object *object =
+            directory_find(mta_directory(c->p.mta), x4_json_text_or(gateway, "gateway", ""));
+        const bool reads_it = object && strcmp(object->class_->name, added->class_name) == 0;
         const bool is_older = version && strverscmp(version, added->release) < 0;
 
-        if (!is_swim || !is_older || x4_json_text_is(gateway, "state", "stopped"))
+        if (!reads_it || !is_older || x4_json_text_is(gateway, "state", "stopped"))
             continue;
         snprintf(text, size,
                  "the gateway %s runs release %s, which does not support the attribute %s; upgrade "

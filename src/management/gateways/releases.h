@@ -4,7 +4,7 @@
 
 #include "management/common/new_attributes.h"
 
-/* Returns X4_ESTATE, with the reason in `text`, if a running x400swim lacks the attribute, which
- * may be NULL. */
-int gateways_check_swim_releases(struct control *c, const struct new_attribute *added, char *text,
-                                 size_t size);
+/* Returns X4_ESTATE, with the reason in `text`, if a running gateway of the attribute's class
+ * lacks the attribute, which may be NULL. */
+int gateways_check_releases(struct control *c, const struct new_attribute *added, char *text,
+                            size_t size);
