@@ -310,6 +310,27 @@ int mixer_own_id_to_internet(const struct mixer *m, const struct mixer_identifie
     return error ? error : add_brackets(m, tagged, out);
 }
 
+int mixer_note_tag(const struct mixer *m, struct slice id)
+{
+    struct ipm_identifier read;
+    struct slice plain, first_use;
+    int error;
+
+    id = message_id_without_brackets(id);
+    if (!message_id_is_tagged(id))
+        return X4_OK;
+    error = read_x400_born(m, id, &read);
+    if (error)
+        return error == X4_ENOMEM ? error : X4_OK;
+    error = x400_born_to_internet(m, &read, &plain);
+    if (!error)
+        error = mixer_get_row(m, MIXER_ROW_FIRST_USE, plain, &first_use);
+    /* An outsider must not take over the thread of a message that was sent from here. */
+    if (error || slice_present(first_use))
+        return error;
+    return mixer_put_row(m, MIXER_ROW_TAGGED_ID, plain, id);
+}
+
 /* ---- threads --------------------------------------------------------------------------------- */
 
 int mixer_note_thread(const struct mixer *m, struct slice id, struct slice references)

@@ -34,6 +34,10 @@ struct mixer_identified {
 int mixer_own_id_to_internet(const struct mixer *m, const struct mixer_identified *message,
                              const char **out);
 
+/* Stores the tag that another x400gw has put into an arriving mail's own Message-ID. The IPM
+ * identifier cannot hold the tag, but replies and receipts must name it. */
+int mixer_note_tag(const struct mixer *m, struct slice id);
+
 /* Store and look up the References of a message. An X.400 reply usually identifies only its parent,
  * but mail clients need the full References field for threading (RFC 5322 3.6.4). The angle
  * brackets around id are optional. *references is empty if none are stored. */

@@ -179,6 +179,7 @@ static void map_identifiers(struct heading *h)
     if (own.len && h->message == h->in->mail->message) {
         const char *field = mime_find(h->message, "References") ? "References" : "In-Reply-To";
 
+        inbound_ok(h->in, mixer_note_tag(h->in->m, own));
         inbound_ok(h->in,
                    mixer_note_thread(h->in->m, own, slice_str(mime_find_raw(h->message, field))));
     }
