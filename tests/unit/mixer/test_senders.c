@@ -6,6 +6,7 @@
 #include "internet/mixer/addresses.h"
 #include "internet/mixer/identifier.h"
 #include "internet/mixer/notice/sent.h"
+#include "ipm/write/write.h"
 #include "mts/amend.h"
 
 #define JO          "jo@example.org"
@@ -15,6 +16,7 @@
 #define JAN_QUOTED  "\"Jan.van Dijk\"@works.acme.example.com"
 #define POSTMASTER  "postmaster@" RIG_DOMAIN
 #define VIA_ANN     " via Ann Smith"
+#define HANS        "S=Hans; O=Werk Nord; P=Peer; A= ; C=DE"
 #define TIME        SLICE_LIT("261218093000+0100")
 #define PRINTF(...) arena_printf(&rig->arena, __VA_ARGS__)
 
@@ -181,6 +183,104 @@ static void an_outsider_does_not_become_a_local_author(void **state)
     expect_from(leave(p), "Unverified: jo at example.org" VIA_ANN, ANN_MAIL);
 }
 
+static void a_partner_does_not_become_a_local_author(void **state)
+{
+    struct rig *rig = rewriting(state);
+    struct outgoing o = outgoing_new(rig, rig_message(rig, HANS, OUTSIDE("jo"), NULL));
+    const struct mime_entity *mail;
+
+    rig_set_line(rig, ADDRESS_RELAY_FROM, "*");
+    o.ipm.originator = &(struct ipm_person){.address = TEAM};
+    mail = outgoing_send(&o);
+    expect_from(mail, "Hans", rig->mails->envelope.reverse_path);
+    expect_field(mail, "Reply-To", TEAM_MAIL);
+    o.ipm.authorizing = (struct ipm_people){o.ipm.originator, 1};
+    o.ipm.originator = &(struct ipm_person){.address = HANS};
+    mail = outgoing_send(&o);
+    expect_from(mail, "Hans", rig->mails->envelope.reverse_path);
+    rig->settings.rewrites_senders = false;
+    expect_field(outgoing_send(&o), "From", TEAM_MAIL);
+
+    rig->settings.rewrites_senders = true;
+    o.envelope->originator = *rig_name(rig, ANN);
+    expect_field(outgoing_send(&o), "From", TEAM_MAIL);
+}
+
+static void an_outsider_does_not_resend_as_a_local_user(void **state)
+{
+    struct rig *rig = rewriting(state);
+    const struct passed_on p = forwarded(rig, JO, "From: " JO "\r\nResent-From: " TEAM_MAIL);
+
+    expect_field(leave(p), "Resent-From", NULL);
+    rig->settings.rewrites_senders = false;
+    expect_field(leave(p), "Resent-From", TEAM_MAIL);
+}
+
+static void a_display_name_cannot_add_a_field(void **state)
+{
+    const struct mime_entity *mail =
+        leave(forwarded(rewriting(state), JO,
+                        "From: =?utf-8?q?A=0D=0ABcc=3A_x=E2=80=AE=22_=3Cb=40c=3E?= <" JO ">"));
+
+    expect_field(mail, "Bcc", NULL);
+    assert_int_equal(mime_find(mail, "From")->mailbox_count, 1);
+    assert_string_equal(mime_find_mailbox(mail, "From")->address, ANN_MAIL);
+    assert_null(strpbrk(mime_find_mailbox(mail, "From")->name, "\r\n@\xe2"));
+}
+
+static const struct mime_entity *forwarded_receipt(struct rig *rig, const char *from)
+{
+    struct passed_on p =
+        forwarded(rig, "",
+                  PRINTF("From: %s\r\nContent-Type: multipart/report; boundary=b\r\n\r\n--b\r\n"
+                         "Content-Type: message/disposition-notification\r\n\r\n"
+                         "Original-Message-ID: <1*@MHS>\r\n"
+                         "Disposition: manual-action/MDN-sent-manually; displayed\r\n\r\n--b--",
+                         from));
+
+    p.o.envelope->recipients.count = 1;
+    return leave(p);
+}
+
+static void a_forwarded_receipt_is_from_the_forwarder_too(void **state)
+{
+    struct rig *rig = rewriting(state);
+    const struct mime_entity *mail = forwarded_receipt(rig, "\"" TEAM_MAIL "\" <" JO ">");
+
+    expect_from(mail, "Unverified: Team at works.acme.example.com (jo at example.org)" VIA_ANN,
+                ANN_MAIL);
+    expect_field(mail, "Reply-To", JO);
+    expect_within(rig->mails->data, "Final-Recipient: rfc822;" JO);
+    assert_string_equal(rig->mails->envelope.reverse_path, "");
+    expect_from(forwarded_receipt(rig, "Boss <MAILER-DAEMON@" RIG_DOMAIN ">"),
+                "Unverified: Boss (MAILER-DAEMON at " RIG_DOMAIN ")" VIA_ANN, ANN_MAIL);
+    rig_set_alias(rig, JO, "S=Jo; " RIG_GATEWAY);
+    assert_string_equal(mime_find_mailbox(forwarded_receipt(rig, JO), "From")->address, ANN_MAIL);
+}
+
+/* Receivers cannot apply DMARC to a From with several addresses, and may reject it. */
+static void several_authors_become_one_from(void **state)
+{
+    struct rig *rig = rewriting(state);
+    struct outgoing o = outgoing_new(rig, NULL);
+    const struct ipm_person authors[] = {
+        {.free_form_name = "Board"}, {.address = JAN}, {.address = TEAM}};
+    const struct mime_entity *mail;
+    const struct mime_header_field *from;
+
+    o.ipm.authorizing = (struct ipm_people){authors, COUNT(authors)};
+    mail = outgoing_send(&o);
+    from = mime_find(mail, "From");
+    assert_int_equal(from->mailbox_count, 1);
+    assert_string_equal(from->mailboxes->name, "Jan van Dijk");
+    expect_field(mail, "Sender", "Ann Smith <" ANN_MAIL ">");
+    expect_field(mail, "Reply-To", PRINTF("%s, " TEAM_MAIL, from->mailboxes->address));
+    o.ipm.reply_to = (struct ipm_people){&authors[2], 1};
+    expect_field(outgoing_send(&o), "Reply-To", TEAM_MAIL);
+    rig->settings.rewrites_senders = false;
+    expect_field(outgoing_send(&o), "From", JAN_QUOTED ", " TEAM_MAIL);
+}
+
 static void an_alias_is_replaced_only_for_an_outsider(void **state)
 {
     struct rig *rig = rewriting(state);
@@ -203,8 +303,12 @@ static void a_forwarded_bounce_cannot_bounce(void **state)
     struct rig *rig = rewriting(state);
 
     for (size_t i = 0; i < COUNT(cases); i++) {
-        expect_from(leave(forwarded(rig, cases[i][0], cases[i][1])), "jo at example.org" VIA_ANN,
-                    ANN_MAIL);
+        struct passed_on p = forwarded(rig, cases[i][0], cases[i][1]);
+
+        expect_from(leave(p), "jo at example.org" VIA_ANN, ANN_MAIL);
+        assert_string_equal(rig->mails->envelope.reverse_path, "");
+        expand(&p, TEAM);
+        leave(p);
         assert_string_equal(rig->mails->envelope.reverse_path, "");
     }
     leave(forwarded(rig, JO, "From: " JO "\r\nAuto-Submitted: auto-generated"));
@@ -236,12 +340,27 @@ static void a_bounce_reaches_the_author_or_the_postmaster(void **state)
     expect_name(rig, &recipient->name, TEAM);
 }
 
+static void an_unreadable_bounce_is_not_sent_to_the_whole_list(void **state)
+{
+    struct rig *rig = rewriting(state);
+    struct passed_on p = arrive(rig, JO, "From: " JO "\r\nMessage-ID: <1@example.org>");
+    const struct mts_recipient *recipient;
+
+    rig_set_alias(rig, POSTMASTER, ANN);
+    expand(&p, TEAM);
+    leave(p);
+    assert_int_equal(rig_to_x400(rig, rig_envelope(rig, "", TEAM_MAIL, NULL),
+                                 SLICE_LIT("In-Reply-To: <1@example.org>\r\n\r\nNo such user\r\n")),
+                     X4_OK);
+    recipient = rig->apdus->apdu.message.envelope.recipients.items;
+    expect_name(rig, &recipient->name, ANN);
+}
+
 /* ---- names that need quotes ------------------------------------------------------------------ */
 
 static void a_name_with_a_space_gets_a_short_address(void **state)
 {
-    static const char *const cases[][2] = {{JAN, "Jan van Dijk"},
-                                           {"S=Hans; O=Werk Nord; P=Peer; A= ; C=DE", "Hans"}};
+    static const char *const cases[][2] = {{JAN, "Jan van Dijk"}, {HANS, "Hans"}};
     struct rig *rig = rewriting(state);
     struct address_result mapped;
 
@@ -335,6 +454,32 @@ static void a_reply_from_x400_names_the_tagged_message_id(void **state)
     expect_field(outgoing_send(&reply), "In-Reply-To", first);
 }
 
+/* The mail comes from another site's x400gw, which knows it only by the tagged Message-ID. */
+static void answers_name_the_tag_with_which_a_mail_arrived(void **state)
+{
+#define THEIRS "<1*@abcdefghijklmnop.MHS>"
+    static const struct ipm_notification receipt = {
+        .kind = IPM_NOTIFY_RECEIPT, .subject_ipm.local = "1", .receipt_time = "261218093000Z"};
+    struct rig *rig = *state;
+    struct outgoing reply = numbered(rig, ANN, ANN, "a");
+    const char *ours = id_of(reply);
+    struct buf content;
+
+    arrive(rig, JO, "Message-ID: " THEIRS "\r\nSubject: Order\r\nDisposition-Notification-To: " JO);
+    reply.ipm.in_reply_to = (struct ipm_id){.local = "1"};
+    expect_field(outgoing_send(&reply), "In-Reply-To", THEIRS);
+    buf_init(&content, 4096);
+    assert_int_equal(ipm_compose_notification(&receipt, &content), X4_OK);
+    assert_int_equal(rig_to_internet(rig, rig_recode(rig, reply.apdu), rig_keep(rig, &content)), 0);
+    expect_within(rig->mails->data, "Original-Message-ID: " THEIRS);
+    expect_within(rig->mails->data, "with the subject: Order");
+
+    /* An outsider cannot take over the thread of a message that was sent from here. */
+    arrive(rig, JO, PRINTF("Message-ID: %.*sabcdefghijklmnop.MHS>", (int)strlen(ours) - 4, ours));
+    reply.ipm.in_reply_to.address = ANN;
+    expect_field(outgoing_send(&reply), "In-Reply-To", ours);
+}
+
 static void a_mail_that_comes_back_keeps_its_message_id(void **state)
 {
     struct rig *rig = *state;
@@ -362,12 +507,19 @@ int main(void)
         RIG_TEST(the_forwarder_sends_and_the_author_is_answered),
         RIG_TEST(the_forwarder_is_a_list_a_mailbox_or_the_postmaster),
         RIG_TEST(an_outsider_does_not_become_a_local_author),
+        RIG_TEST(a_partner_does_not_become_a_local_author),
+        RIG_TEST(an_outsider_does_not_resend_as_a_local_user),
+        RIG_TEST(a_display_name_cannot_add_a_field),
+        RIG_TEST(a_forwarded_receipt_is_from_the_forwarder_too),
+        RIG_TEST(several_authors_become_one_from),
         RIG_TEST(an_alias_is_replaced_only_for_an_outsider),
         RIG_TEST(a_forwarded_bounce_cannot_bounce),
         RIG_TEST(a_bounce_reaches_the_author_or_the_postmaster),
+        RIG_TEST(an_unreadable_bounce_is_not_sent_to_the_whole_list),
         RIG_TEST(a_name_with_a_space_gets_a_short_address),
         RIG_TEST(different_messages_get_different_message_ids),
         RIG_TEST(a_reply_from_x400_names_the_tagged_message_id),
+        RIG_TEST(answers_name_the_tag_with_which_a_mail_arrived),
         RIG_TEST(a_mail_that_comes_back_keeps_its_message_id),
         RIG_TEST(a_retry_after_an_upgrade_keeps_its_message_id),
     };

@@ -86,6 +86,8 @@ bool address_allows_all(const struct address_map *map);
 /* Sets *trusted if the address matches trusted-gateways. Error: X4_ENOMEM. */
 int address_check_trusted(const struct address_map *map, const struct or_address *x400,
                           bool *trusted);
+/* Sets *own if the address is in the gateway's own management domain. Error: X4_ENOMEM. */
+int address_check_own(const struct address_map *map, const struct or_address *x400, bool *own);
 /* Uses local-domains and relay-from to check whether an originator may send to a recipient that
  * address_to_internet() has mapped, and sets recipient->refusal if not. A NULL originator is
  * treated as untrusted. Error: X4_ENOMEM. */

@@ -166,6 +166,17 @@ static int check_own(const struct address_map *map, const struct or_address *ori
     return X4_OK;
 }
 
+int address_check_own(const struct address_map *map, const struct or_address *x400, bool *own)
+{
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = check_own(map, x400, &arena, own);
+    arena_free(&arena);
+    return error;
+}
+
 static int check_relay(const struct address_map *map, const struct or_address *originator,
                        struct arena *arena, struct address_result *recipient)
 {

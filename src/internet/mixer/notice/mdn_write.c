@@ -40,7 +40,21 @@ static bool may_be_from(struct notice_writer *w, const struct mdn *mdn, const st
     return may && !is_foreign;
 }
 
-/* Writes From, and returns the address in it. */
+/* Like put_from(), for a receipt from the Internet that a mailbox or list passes on. */
+static const char *put_forwarder(struct notice_writer *w, const struct mts_envelope *envelope,
+                                 struct ipm_or_descriptor author)
+{
+    struct or_name originator = envelope->originator;
+    const char *address;
+
+    if (!author.formal_name)
+        author.formal_name = &originator;
+    notice_note_error(w, mixer_put_forwarder(w->m, envelope, &author, &w->header));
+    address = notice_address(w, author.formal_name, ADDRESS_HEADING);
+    return address ? address : "postmaster";
+}
+
+/* Writes From, and returns the address of the user whose receipt it is. */
 static const char *put_from(struct notice_writer *w, const struct mdn *mdn)
 {
     struct or_name fallback = {.address = *address_map_null_sender(w->m->settings->map)};
@@ -49,10 +63,13 @@ static const char *put_from(struct notice_writer *w, const struct mdn *mdn)
 
     if (mdn->ipn->originator)
         from = *mdn->ipn->originator;
-    if (mdn->envelope && may_be_from(w, mdn, &mdn->envelope->originator))
-        fallback = mdn->envelope->originator;
-    if (!may_be_from(w, mdn, from.formal_name))
+    if (!may_be_from(w, mdn, from.formal_name)) {
+        if (mdn->envelope && may_be_from(w, mdn, &mdn->envelope->originator))
+            fallback = mdn->envelope->originator;
+        else if (mdn->envelope && w->m->settings->rewrites_senders)
+            return put_forwarder(w, mdn->envelope, from);
         from.formal_name = &fallback;
+    }
     notice_note_error(w, mixer_add_descriptor(w->m, &from, &w->value, &address));
     mime_put_built(&w->header, "From", &w->value);
     return address ? address : "postmaster";

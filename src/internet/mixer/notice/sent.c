@@ -288,14 +288,32 @@ static int has_author(const char *lines, struct slice address, bool *found)
     return error;
 }
 
+/* The MTA checks only the envelope's originator, so a partner can name one of our users in the
+ * heading. Sets *is_claim for such a name. */
+static int check_claim(const struct mixer *m, const struct mts_envelope *envelope,
+                       const struct or_name *name, bool *is_claim)
+{
+    bool is_own_author = false, is_own_originator = false;
+    int error = address_check_own(m->settings->map, &name->address, &is_own_author);
+
+    if (!error && is_own_author)
+        error =
+            address_check_own(m->settings->map, &envelope->originator.address, &is_own_originator);
+    *is_claim = is_own_author && !is_own_originator;
+    return error;
+}
+
 int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelope,
                        const struct or_name *name, bool *genuine)
 {
     struct mixer_sent_mail sent;
     struct address_result author;
     int error = mixer_address_to_internet(m, &name->address, ADDRESS_ORIGINATOR, &author);
+    bool is_claim = author.rule == ADDRESS_BY_DDA;
 
-    *genuine = !error && (author.rule != ADDRESS_BY_DDA || m->is_export);
+    if (!error && !is_claim && m->settings->rewrites_senders)
+        error = check_claim(m, envelope, name, &is_claim);
+    *genuine = !error && (!is_claim || m->is_export);
     if (!error && !*genuine)
         error = address_check_trusted(m->settings->map, &envelope->originator.address, genuine);
     if (error || *genuine)

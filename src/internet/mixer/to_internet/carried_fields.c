@@ -180,12 +180,21 @@ static void put(struct draft *d, const struct carried_field *f, bool once)
         mime_put_field(&d->text, f->name, f->value);
 }
 
+/* Resent-From is not verified, and the site's signature would vouch for it. The other Resent fields
+ * are invalid without it (RFC 5322 3.6.6). */
+static bool is_unverified_resent(const struct draft *d, const char *name)
+{
+    const bool outermost = d->envelope && !d->depth;
+
+    return outermost && d->m->settings->rewrites_senders && mime_name_in(name, "resent-*");
+}
+
 void carried_put_message_fields(struct draft *d, const struct carried *fields)
 {
     unsigned count = 0;
 
     for (const struct carried_field *f = fields->first; f && count++ < FIELDS_MAX; f = f->next) {
-        if (!mime_name_in(f->name, forbidden))
+        if (!mime_name_in(f->name, forbidden) && !is_unverified_resent(d, f->name))
             put(d, f, mime_name_in(f->name, single));
     }
 }

@@ -23,7 +23,8 @@ static bool map_sender(struct draft *d, const struct or_name *name, struct addre
 int mixer_check_foreign(const struct mixer *m, const struct mts_envelope *envelope,
                         const struct or_name *name, bool *is_foreign)
 {
-    struct address_result mapped;
+    const struct address_mapper unauthenticated = {m->settings->map, .is_untrusted = true};
+    struct address_result mapped, back;
     int error;
 
     *is_foreign = false;
@@ -32,15 +33,23 @@ int mixer_check_foreign(const struct mixer *m, const struct mts_envelope *envelo
     error = mixer_address_to_internet(m, &name->address, ADDRESS_ORIGINATOR, &mapped);
     if (error || mapped.refusal)
         return error;
-    /* The domain does not matter for an embedded address, because an outsider may have claimed one
-     * of ours. An alias in another domain stands for an outside correspondent only in mail from the
-     * Internet, and so does the null sender's empty address. Otherwise the alias is the address
-     * that the operator has chosen for a user. */
-    if (mapped.rule == ADDRESS_BY_DDA)
+    /* The domain does not matter for these, because an outsider may have claimed one of ours. */
+    if (mapped.rule == ADDRESS_BY_DDA || mapped.rule == ADDRESS_BY_NULL_SENDER) {
         *is_foreign = true;
-    else if (trace_count_conversions(&envelope->trace) > 0)
-        *is_foreign = !address_is_in_own_domain(m->settings->map, mapped.internet);
-    return X4_OK;
+        return X4_OK;
+    }
+    if (address_is_in_own_domain(m->settings->map, mapped.internet))
+        return X4_OK;
+    /* An alias or a mapping gives an address in another domain. That is the operator's choice for
+     * an X.400 user, unless the mail has come from the Internet. The trace does not show that for a
+     * receipt, but an outside correspondent's alias is the only one that needs no authentication.
+     */
+    *is_foreign = trace_count_conversions(&envelope->trace) > 0;
+    if (*is_foreign)
+        return X4_OK;
+    error = address_to_x400(&unauthenticated, mapped.internet, ADDRESS_ORIGINATOR, m->arena, &back);
+    *is_foreign = !error && back.rule == ADDRESS_BY_ALIAS;
+    return error;
 }
 
 bool draft_is_foreign(struct draft *d, const struct or_name *name)
@@ -185,6 +194,24 @@ void draft_add_forwarder(struct draft *d, const struct draft_author *author)
     if (draft_ok(d, name.error))
         mime_add_mailbox(draft_item(d), buf_view(&name), slice_str(address));
     buf_free(&name);
+}
+
+int mixer_put_forwarder(const struct mixer *m, const struct mts_envelope *envelope,
+                        const struct ipm_or_descriptor *author, struct buf *header)
+{
+    struct draft_author shown = {.is_unverified = true};
+    struct draft d;
+
+    draft_init(&d, m, envelope, NULL);
+    shown.address = draft_address(&d, &author->formal_name->address);
+    shown.name = ipm_exact_name(author, &d.mailboxes, m->arena);
+    draft_add_forwarder(&d, &shown);
+    if (draft_ok(&d, d.value.error))
+        mime_put_built(header, "From", &d.value);
+    if (shown.address)
+        mime_put_field(header, "Reply-To", slice_str(shown.address));
+    draft_free(&d);
+    return d.error;
 }
 
 bool draft_add_short_sender(struct draft *d, const struct or_name *sender)

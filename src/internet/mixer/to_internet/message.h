@@ -29,6 +29,11 @@ int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
 int mixer_check_foreign(const struct mixer *m, const struct mts_envelope *envelope,
                         const struct or_name *name, bool *is_foreign);
 
+/* Appends From and Reply-To for a receipt that the forwarder sends in place of its author, who must
+ * have an O/R name. The gateway keeps no record of receipts, so the author is always unverified. */
+int mixer_put_forwarder(const struct mixer *m, const struct mts_envelope *envelope,
+                        const struct ipm_or_descriptor *author, struct buf *header);
+
 /* Appends a sender's mailbox, and sets *address to the Internet address. If the sender has no
  * Internet address, *address is NULL, and any display name is appended as an empty group. */
 int mixer_add_descriptor(const struct mixer *m, const struct ipm_or_descriptor *descriptor,

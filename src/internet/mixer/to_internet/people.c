@@ -157,13 +157,21 @@ static void add_recipients(struct draft *d, const struct ber_list *list)
     }
 }
 
+static void add_sender(struct draft *d, const struct ipm_or_descriptor *person, const char *address)
+{
+    if (person->free_form_name.len || !draft_add_short_sender(d, person->formal_name))
+        add_person(d, person, address);
+}
+
 /* Adds those people of the list who have an Internet address. */
 static void add_reachable(struct draft *d, const struct ber_list *list, enum address_role role)
 {
     BER_FOR(const struct ipm_or_descriptor, person, *list) {
         const char *address = address_as(d, formal_name(person), role);
 
-        if (address)
+        if (address && role == ADDRESS_ORIGINATOR)
+            add_sender(d, person, address);
+        else if (address)
             add_person(d, person, address);
     }
 }
@@ -206,10 +214,10 @@ static bool is_author(const struct ipm_heading *h, const struct ipm_or_descripto
            slice_eq(first->free_form_name, originator->free_form_name);
 }
 
-static void put_senders(struct draft *d, const struct draft_message *message, const char *otherwise)
+static void put_senders(struct draft *d, const struct draft_message *message,
+                        const struct ipm_heading *heading, const char *otherwise)
 {
     const struct slice from = carried_find(&message->fields, "From");
-    const struct ipm_heading *heading = message->ipm.heading;
     const struct ipm_or_descriptor *sender = heading->originator ? heading->originator : &nobody;
     const char *address = address_as(d, formal_name(sender), ADDRESS_ORIGINATOR);
     bool has_authors;
@@ -225,8 +233,7 @@ static void put_senders(struct draft *d, const struct draft_message *message, co
     take_names(d, carried_find(&message->fields, has_authors ? "Sender" : "From"));
     if (has_authors && !address && is_author(heading, sender))
         sender = &nobody; /* whose name must not stand before the address of the envelope */
-    if (sender->free_form_name.len || !draft_add_short_sender(d, sender->formal_name))
-        add_person(d, sender, address ? address : otherwise);
+    add_sender(d, sender, address ? address : otherwise);
     draft_built(d, has_authors ? "Sender" : "From");
 }
 
@@ -344,28 +351,46 @@ static void put_forwarder(struct draft *d, const struct draft_message *message,
     draft_built(d, "Reply-To");
 }
 
+/* Receivers cannot apply DMARC to a From with several addresses, and may reject it (RFC 7489
+ * 6.6.1). This keeps the first author who has an address. Replies still go to all of them. */
+static void keep_one_author(struct draft *d, struct ipm_heading *h)
+{
+    const struct ber_list authors = h->authorizing_users;
+    size_t reachable = 0;
+
+    BER_FOR(struct ipm_or_descriptor, author, authors) {
+        if (address_as(d, formal_name(author), ADDRESS_ORIGINATOR) && ++reachable == 1)
+            h->authorizing_users = (struct ber_list){author, 1};
+    }
+    if (reachable > 1 && h->reply_recipients.count == 0)
+        h->reply_recipients = authors;
+}
+
 static void put_origin(struct draft *d, const struct draft_message *message, bool outermost)
 {
-    const struct ipm_heading *heading = message->ipm.heading;
-    const struct ipm_or_descriptor *unverified = outermost ? unverified_author(d, heading) : NULL;
+    struct ipm_heading heading = *message->ipm.heading;
+    const struct ipm_or_descriptor *unverified = outermost ? unverified_author(d, &heading) : NULL;
     const struct slice reply_to = carried_find(&message->fields, "Reply-To");
     const char *submitter = outermost ? submitter_of(d) : NULL;
     const struct ipm_or_descriptor *replaced =
-        outermost ? replaced_author(d, heading, unverified) : NULL;
+        outermost ? replaced_author(d, &heading, unverified) : NULL;
 
     if (replaced) {
         put_forwarder(d, message, replaced, unverified != NULL);
         return;
     }
     if (unverified) {
-        add_person(d, &nobody, submitter);
+        if (!draft_add_short_sender(d, &d->envelope->originator))
+            add_person(d, &nobody, submitter);
         draft_built(d, "From");
     } else {
-        put_senders(d, message, submitter);
+        if (outermost && d->m->settings->rewrites_senders)
+            keep_one_author(d, &heading);
+        put_senders(d, message, &heading, submitter);
     }
     take_names(d, reply_to);
-    if (unverified || scan_has_any(d->names, "@") || !answers_go_to_authors(heading))
-        add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
+    if (unverified || scan_has_any(d->names, "@") || !answers_go_to_authors(&heading))
+        add_reachable(d, &heading.reply_recipients, ADDRESS_HEADING);
     add_downgraded(d, reply_to);
     if (unverified && !d->value.len)
         draft_add_person(d, unverified);

@@ -178,17 +178,11 @@ static const char *reverse_path_of(struct draft *d, const struct draft_message *
                                    const char *originator)
 {
     const struct or_name *destination = draft_report_destination(d);
-    const char *path;
 
     if (!originator[0])
         return originator;
-    path = path_of(d, destination, NULL);
-    if (!path) {
-        destination = &d->envelope->originator;
-        path = originator;
-    }
-    if (!draft_is_foreign(d, destination))
-        return path;
+    if (!draft_is_foreign(d, &d->envelope->originator) && !draft_is_foreign(d, destination))
+        return path_of(d, destination, originator);
     if (is_automatic_reply(message, originator))
         return "";
     d->is_from_forwarder = true;
