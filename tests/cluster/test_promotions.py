@@ -438,6 +438,54 @@ def test_a_promoted_server_that_no_node_has_used_supersedes_nothing(sites):
     assert not is_marked(sites.old)
 
 
+def rehearse_takeover(sites):
+    """The first site keeps running, and cannot see that the second uses the promoted standby."""
+    lab = sites.lab
+    lab.start(sites.first)
+    sites.catch_up()
+    assert sites.new.sql('SELECT pg_promote()') == 't'
+    store = json.loads(sites.second.config.read_text())['store']
+    sites.second.configure(store=store.replace(HOSTS['db1'] + ',', ''))
+    with lab.network.cut('db2', [sites.first.name]):
+        lab.start(sites.second)
+        sites.send(sites.second)
+        sites.stop(sites.second)
+
+
+def test_a_finished_rehearsal_supersedes_nothing(sites):
+    lab, first = sites.lab, sites.first
+    sites.old.set('log_connections', 'on')
+    rehearse_takeover(sites)
+    wait_for(lambda: re.search('authorized: .* scout', sites.old.log.read_text()), 'the scout', every=0.2)
+    backup(first, 'save', lab.directory / 'site.tar', prefix=first.prefix)
+    lab.start(sites.third)
+    sites.stop(first, sites.third)
+    lab.start(first)
+    sites.send(first)
+    assert not is_marked(sites.old)
+
+
+def test_a_wrong_mark_is_removed_without_a_loss(sites):
+    lab, first = sites.lab, sites.first
+    rehearse_takeover(sites)
+    lab.start(sites.second)
+    wait_for(lambda: not first.is_ready(), 'the node accepts no mail', every=0.2)
+    assert is_marked(sites.old)
+    sites.stop(sites.second)
+    sites.new.stop()
+    sites.old.sql(re.search('^DELETE FROM x400.meta .*', (ROOT / 'man/x400d.8').read_text(), re.M)[0])
+    lab.wait_ready(first)
+    sites.send(first)
+    assert not first.events(LOST_COMMITS) and sites.number_floor() == 0
+
+
+def test_a_returning_site_is_refused_while_the_other_node_is_stopped(sites):
+    sites.switch()
+    sites.stop(sites.second)
+    sites.old.start()
+    assert_refuses(sites.first)
+
+
 def test_a_silent_server_delays_neither_start_nor_stop(sites):
     """The node would wait for an hour, and the server never answers."""
     lab, first = sites.lab, sites.first

@@ -15,8 +15,8 @@ enum { BEHIND_S = 30, STRANDED_S = 10 };
 
 /* clang-format off */
 
-/* The states, positions and lags are NULL unless our role has pg_read_all_stats. Every standby must receive
- * the WAL promptly, but only one must replay it promptly, because others may be delayed on
+/* The states, positions and lags are NULL unless our role has pg_read_all_stats. Every standby must
+ * receive the WAL promptly, but only one must replay it promptly, because others may be delayed on
  * purpose. A standby whose history has diverged stays connected in the state "startup". */
 static const struct pg_statement ask = {"i",
     "WITH s AS (SELECT application_name AS name, *" PG_FROM_STANDBYS "),"

@@ -3,6 +3,7 @@
 #include "store/postgresql/node/superseded.h"
 
 #include "base/units.h"
+#include "os/clock/clock.h"
 #include "store/postgresql/node/node.h"
 #include "store/postgresql/sql/completeness.h"
 
@@ -24,9 +25,19 @@ enum {
 /* The value of the mark is the branch that was superseded, so a recovery, which starts a further
  * branch, cancels the mark. */
 #define MARK "superseded by "
-/* $2 lists the branches that the other server has left behind. */
+#define FROM_WRITERS                                                                               \
+    " FROM pg_stat_activity WHERE datname = current_database()"                                    \
+    " AND starts_with(application_name, " PG_SITE " || ' writer ')"
+/* Our database has been used after the time $3. Records since the start of this round ($4) do not
+ * count, and neither do new connections, because a returning node has those too. */
+#define IS_USED_LATER                                                                              \
+    "(COALESCE(" PG_LAST_RECORD_BEFORE("$4") ", 0) > $3"                                           \
+    " OR EXISTS (SELECT" FROM_WRITERS " AND EXTRACT(EPOCH FROM backend_start) * 1000 < $3))"
+/* $2 lists the branches that the other server has left behind. $3 is the time of its last use, or 0
+ * if a node is connected to it. */
 #define IS_LEFT_BEHIND                                                                             \
-    IS_NO_RECOVERY " AND " PG_LATEST_BRANCH " = ANY (encode($2, 'escape')::BIGINT[])"
+    IS_NO_RECOVERY " AND " PG_LATEST_BRANCH " = ANY (encode($2, 'escape')::BIGINT[])"              \
+    " AND ($3 = 0 OR NOT " IS_USED_LATER ")"
 /* clang-format on */
 
 static int can_read_branches(struct pg_connection *conn, int64_t *can_read)
@@ -111,6 +122,7 @@ struct round {
     struct pg_connection own;   /* opened only if another server has several branches */
     struct engine_pg *engine;
     struct pg_server own_server;
+    int64_t started_ms;
     char name[PG_NAME_MAX + 1];
     char later_server[ENGINE_TEXT]; /* the host that has superseded our database, or "" */
 };
@@ -120,14 +132,12 @@ struct round {
 static int mark_own_database(struct round *r, const union pg_value *values, int64_t *is_marked)
 {
     /* clang-format off */
-    static const struct pg_statement mark = {"ibb",
-        "INSERT INTO meta SELECT '" MARK "' || encode($3, 'escape'), " PG_LATEST_BRANCH
+    static const struct pg_statement mark = {"ibiib",
+        "INSERT INTO meta SELECT '" MARK "' || encode($5, 'escape'), " PG_LATEST_BRANCH
         " WHERE " IS_LEFT_BEHIND " ON CONFLICT (name) DO UPDATE SET value = excluded.value"
         " RETURNING 1"};
     static const struct pg_statement disconnect = {"",
-        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
-        " WHERE datname = current_database() AND usename = current_user"
-        " AND starts_with(application_name, " PG_SITE " || ' writer ')"};
+        "SELECT pg_terminate_backend(pid)" FROM_WRITERS " AND usename = current_user"};
     /* clang-format on */
     int rc;
 
@@ -141,12 +151,14 @@ static int mark_own_database(struct round *r, const union pg_value *values, int6
 
 /* Our own server decides, so a second name for that server does no harm. A server that has forked
  * from ours at an earlier branch does not count either. */
-static void compare_with_own_database(struct round *r, struct slice left_behind)
+static void compare_with_own_database(struct round *r, struct slice left_behind,
+                                      int64_t idle_since_ms)
 {
-    static const struct pg_statement ask = {"ib", "SELECT " IS_LEFT_BEHIND};
+    static const struct pg_statement ask = {"ibii", "SELECT " IS_LEFT_BEHIND};
     const char *host = PQhost(r->other.pq);
     const union pg_value *values =
-        PG_VALUES({PG_TIMELINE_SET_BACK}, {.b = left_behind}, {.b = slice_str(host)});
+        PG_VALUES({PG_TIMELINE_SET_BACK}, {.b = left_behind}, {idle_since_ms}, {r->started_ms},
+                  {.b = slice_str(host)});
     int64_t is_superseded = false;
 
     if (pg_open(&r->own, r->engine->address, r->name, &r->own_server))
@@ -165,17 +177,23 @@ static void compare_with_own_database(struct round *r, struct slice left_behind)
  * nothing. */
 static int visit(struct pg_connection *other)
 {
-    static const struct pg_statement ask = {"", "SELECT array_agg(id)::TEXT FROM " PG_BRANCHES
-                                                " WHERE id < " PG_LATEST_BRANCH};
+    /* clang-format off */
+    static const struct pg_statement ask = {"i",
+        "SELECT array_agg(id)::TEXT, CASE WHEN EXISTS (SELECT" FROM_WRITERS ") THEN 0"
+        " ELSE GREATEST(" PG_LATEST_BRANCH ", " PG_LAST_RECORD_BEFORE("$1") ") END"
+        " FROM " PG_BRANCHES " WHERE id < " PG_LATEST_BRANCH};
+    /* clang-format on */
     PGresult *rows = NULL;
+    struct pg_row row;
     struct slice left_behind;
     int64_t can_read;
 
     if (can_read_branches(other, &can_read) == X4_OK && can_read)
-        (void)pg_run(other, &ask, NULL, &rows);
-    left_behind = pg_octets(&(struct pg_row){.rows = rows});
+        (void)pg_run(other, &ask, PG_VALUES({INT64_MAX}), &rows);
+    row = (struct pg_row){.rows = rows};
+    left_behind = pg_octets(&row);
     if (left_behind.len)
-        compare_with_own_database((struct round *)other, left_behind);
+        compare_with_own_database((struct round *)other, left_behind, pg_int(&row));
     PQclear(rows);
     return pg_drop(other, "the server has been visited");
 }
@@ -186,6 +204,7 @@ static void run_round(struct engine_pg *e, const struct pg_server *own_server, s
     const struct pg_connection unopened = {.timeout_ms = PG_TIMEOUT_MS, .stop = &e->stop};
 
     *r = (struct round){.other = unopened, .own = unopened, .engine = e, .own_server = *own_server};
+    r->started_ms = clock_wall_ms();
     r->other.server = *own_server;
     r->other.check_server = visit;
     snprintf(r->name, sizeof(r->name), "%s scout %.24s", e->site, e->name);

@@ -7,6 +7,9 @@
  * database as superseded, and disconnects all nodes from it. The mark is a row in `meta`, so it
  * also stops the other nodes and the tools, and lasts when that server cannot be reached again.
  *
+ * A rehearsal of a takeover or restore also leaves a further branch. A server that no node is
+ * connected to therefore supersedes nothing if our database has been used more recently.
+ *
  * A node that finds the mark does not move to the other server. It has missed a takeover, so its
  * companion services would work on the current mail with their outdated state. */
 #pragma once
