@@ -101,3 +101,13 @@ def test_a_lagging_standby_repeats_no_order(cold):
     sites.order('lost', lost)
     sites.order('new')
     assert sites.restore_and_fetch() == (['new'], ['replicated', 'lost'])
+
+
+def test_folders_that_move_to_a_running_node_set_nothing_aside(cold):
+    """That node rereads the reports of other nodes only from time to time."""
+    sites = DropSites(cold, is_synchronous=False)
+    cold.start(sites.second)
+    sites.drop.once()
+    sites.save()
+    sites.order('waiting')
+    assert sites.restore_and_fetch() == (['waiting'], [])

@@ -125,6 +125,16 @@ void observations_set(struct gateways *all, enum heard_kind kind, const char *ke
  * part of the report) has changed or is NULL. Takes ownership of both JSON values. */
 void observations_update(struct gateways *all, enum heard_kind kind, const char *key, json_t *said,
                          json_t *gist);
+/* Starts reading the reports that other nodes have received, unless that was done recently. */
+void observations_refresh(struct gateways *all);
+bool observation_is_overdue(const struct gateways *all, const json_t *report);
+void observations_mark_if_overdue(struct gateways *all, enum heard_kind kind, const char *key,
+                                  json_t *report);
+
+/* ---- consoles.c ------------------------------------------------------------------------------ */
+
+void console_receive_report(struct gateways *all, json_t *body, struct admin_reply *reply);
+void consoles_mark_replaced(struct gateways *all, bool at_once);
 
 /* ---- records.c ------------------------------------------------------------------------------- */
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Receives the status reports (observations) of all companion services, keeps the latest report of
+/* Receives the status reports (observations) of the companion services, keeps the latest report of
  * each, and detects configured services that are not reporting.
  *
  * A report remains valid until the service sends a new one. It is therefore also saved in a note (a
@@ -14,7 +14,6 @@
 #include "conf/directory/index/drop_mailbox.h"
 #include "conf/directory/index/parties.h"
 #include "conf/directory/index/typed_address.h"
-#include "conf/node/console.h"
 #include "management/common/handlers.h"
 #include "management/common/working_time.h"
 #include "mta/core/clock.h"
@@ -26,13 +25,10 @@
 enum {
     FIRST_REPORT_S = 35, /* A running service sends its first report within this time. */
     VALID_MAX_S = 7 * 24 * 3600,
-    CONSOLE_VALID_S = 60,
-    CONSOLES_MAX = 64,
     REFRESH_MS = 5 * SECOND_MS,
     FOLDERS_MAX = 64, /* maximum length of the "folders" member, in octets */
     AGENT_FAULTS_MAX = 256,
     AGENT_OBSERVATION_MAX = 256 * KIB,
-    OBSERVATION_MAX = 64 * KIB,
 };
 
 /* Nodes of release 0.3.0 also read and write the first two topics. */
@@ -96,7 +92,7 @@ static bool is_newer(const struct gateways *all, const json_t *report, const jso
 
 /* Returns true if the next report is overdue. This node's downtime is excluded, because no report
  * could reach it then, and so is a jump of the clock. */
-static bool is_silent(const struct gateways *all, const json_t *report)
+bool observation_is_overdue(const struct gateways *all, const json_t *report)
 {
     const int64_t heard_ms = time_heard(all, report) + x4_json_int(report, "expected-ms");
     const int64_t steady_ms = mta_clock_steady_since(control_mta(all->task.c));
@@ -107,10 +103,10 @@ static bool is_silent(const struct gateways *all, const json_t *report)
 }
 
 /* The "missed" flag is stored, so that restarting x400d does not reset the service's timeout. */
-static void mark_if_silent(struct gateways *all, enum heard_kind kind, const char *key,
-                           json_t *report)
+void observations_mark_if_overdue(struct gateways *all, enum heard_kind kind, const char *key,
+                                  json_t *report)
 {
-    if (x4_json_flag(report, "missed") || !is_silent(all, report))
+    if (x4_json_flag(report, "missed") || !observation_is_overdue(all, report))
         return;
     if (json_object_set_new(report, "missed", json_true()) == 0)
         observations_set(all, kind, key, report);
@@ -126,20 +122,26 @@ static int read_notes(struct store *reader, void *ctx)
     return error;
 }
 
+static void adopt_newer(struct gateways *all, enum heard_kind kind, json_t *reports)
+{
+    JSON_FOR_MEMBER(key, report, reports) {
+        if (is_newer(all, report, json_object_get(all->heard[kind], key)))
+            json_object_set(all->heard[kind], key, report);
+    }
+}
+
 static void adopt_notes(void *ctx, int result)
 {
     struct gateways *all = ctx;
 
-    for (size_t i = 0; i < HEARD_SHARED; i++) {
-        JSON_FOR_MEMBER(key, report, all->fetched[i]) {
-            if (!result && is_newer(all, report, json_object_get(all->heard[i], key)))
-                json_object_set(all->heard[i], key, report);
-        }
+    for (enum heard_kind i = 0; i < HEARD_SHARED; i++) {
+        if (!result)
+            adopt_newer(all, i, all->fetched[i]);
         json_object_clear(all->fetched[i]);
     }
 }
 
-static void observations_refresh(struct gateways *all)
+void observations_refresh(struct gateways *all)
 {
     if (!all->task.c->cluster_view || all->task.is_reading ||
         control_now(all->task.c) < all->refresh_at)
@@ -181,7 +183,7 @@ static json_t *by_mailbox(struct gateways *all)
             else if (pass && json_object_get(last, dn) != report)
                 observations_set(all, HEARD_AGENTS, key, NULL);
             else if (pass)
-                mark_if_silent(all, HEARD_AGENTS, key, report);
+                observations_mark_if_overdue(all, HEARD_AGENTS, key, report);
         }
     }
     return last;
@@ -291,8 +293,8 @@ static bool accept_agent_report(struct gateways *all, const struct conf_object *
     json_t *current = by_mailbox(all);
     const json_t *last = json_object_get(current, mailbox->dn);
     const char *folders = x4_json_text_or(report, "folders", "");
-    const bool is_free =
-        strcmp(x4_json_text_or(last, "folders", folders), folders) == 0 || is_silent(all, last);
+    const bool is_free = strcmp(x4_json_text_or(last, "folders", folders), folders) == 0 ||
+                         observation_is_overdue(all, last);
 
     json_object_set_new(report, "address", json_string(conf_recipient_address(mailbox)));
     json_object_set_new(report, "synchronous",
@@ -340,10 +342,10 @@ static const char *working_days_of(const struct mta *mta, const struct conf_obje
 
 /* Returns the API type LastDropReport, or NULL. Restored drop folders learn from it how long their
  * predecessor went on fetching mail. */
-static json_t *last_report_json(struct gateways *all, const struct conf_object *mailbox)
+static json_t *last_report_json(struct gateways *all, const char *mailbox)
 {
     json_t *current = by_mailbox(all);
-    const json_t *last = json_object_get(current, mailbox->dn);
+    const json_t *last = json_object_get(current, mailbox);
     json_t *json = NULL;
 
     if (x4_json_text(last, "folders"))
@@ -355,12 +357,55 @@ static json_t *last_report_json(struct gateways *all, const struct conf_object *
     return json;
 }
 
+/* A request that names no folders. It is answered from the store, because this node's copy of the
+ * reports to other nodes can be half a minute old. */
+struct agent_question {
+    struct task task;
+    json_t *reports;
+};
+
+static int read_agent_reports(struct store *reader, void *question)
+{
+    return mta_notes_read(reader, topics[HEARD_AGENTS],
+                          ((struct agent_question *)question)->reports);
+}
+
+/* After a failed read the answer has no last report, so that x400drop assumes the worst. */
+static void answer_agent_question(void *question, int result)
+{
+    struct agent_question *q = question;
+    struct gateways *all = q->task.c->gateways;
+    json_t *answer = q->task.answer;
+
+    if (!result && all) {
+        adopt_newer(all, HEARD_AGENTS, q->reports);
+        json_object_set_new(answer, "last-report",
+                            last_report_json(all, x4_json_text_or(answer, "mailbox", "")));
+    }
+    task_finish(q, X4_OK);
+}
+
+/* Takes ownership of the answer. */
+static void answer_from_store(struct control *c, struct admin_reply *reply, json_t *answer)
+{
+    struct agent_question *q = task_new(c, reply, sizeof(*q), NULL);
+
+    if (!q) {
+        json_decref(answer);
+        return;
+    }
+    q->task.answer = answer;
+    q->reports = task_keep(q, json_object());
+    task_try_read(q, read_agent_reports, answer_agent_question);
+}
+
 static void receive_agent_report(struct gateways *all, json_t *body, struct admin_reply *reply)
 {
     const char *name;
     const char *folders = NULL;
     const struct conf_object *mailbox;
     json_int_t valid_s = 0;
+    json_t *answer;
 
     if (!(admin_reply_rights(reply) & (API_DROP | API_CONFIGURE))) {
         admin_reply_error(reply, X4_EDENIED,
@@ -378,143 +423,19 @@ static void receive_agent_report(struct gateways *all, json_t *body, struct admi
         return;
     if (folders && !accept_agent_report(all, mailbox, body, reply))
         return;
-    admin_reply_json(reply, json_pack("{s:I, s:s, s:s, s:O*, s:O*, s:o*, s:s*}", "valid-s", valid_s,
-                                      "mailbox", mailbox->dn, "address",
-                                      conf_recipient_address(mailbox), "lost-span",
-                                      all->task.c->lost_span, "last-loss", all->task.c->last_loss,
-                                      "last-report", last_report_json(all, mailbox), "working-days",
-                                      working_days_of(control_mta(all->task.c), mailbox)));
-}
-
-/* ---- consoles -------------------------------------------------------------------------------- */
-
-/* In a cluster each node watches its own consoles. */
-static const char *own_node(const struct control *c)
-{
-    return c->cluster_view ? c->p.node : "";
-}
-
-#define FIRST_CONSOLE "first console"
-
-/* A site that has accounts is expected to run a web console. An empty report acts as a placeholder
- * until a console reports to any node, or an operator dismisses the alert. */
-static void expect_first_console(struct gateways *all)
-{
-    const struct control *c = all->task.c;
-    const json_t *last = json_object_get(all->heard[HEARD_CONSOLES], FIRST_CONSOLE);
-
-    if (!json_object_get(all->heard[HEARD_DISMISSALS], FIRST_CONSOLE) &&
-        mta_does_upkeep(c->p.mta) && directory_next(mta_directory(c->p.mta), CONF_ACCOUNT, NULL)) {
-        observations_refresh(all);
-        if (!last || !x4_json_text_is(last, "node", own_node(c)))
-            observations_update(
-                all, HEARD_CONSOLES, FIRST_CONSOLE,
-                json_pack("{s:s, s:i}", "node", own_node(c), "valid-s", CONSOLE_VALID_S),
-                json_object());
-    } else if (last) {
-        observations_set(all, HEARD_CONSOLES, FIRST_CONSOLE, NULL);
+    answer = json_pack("{s:I, s:s, s:s, s:O*, s:O*, s:s*}", "valid-s", valid_s, "mailbox",
+                       mailbox->dn, "address", conf_recipient_address(mailbox), "lost-span",
+                       all->task.c->lost_span, "last-loss", all->task.c->last_loss, "working-days",
+                       working_days_of(control_mta(all->task.c), mailbox));
+    if (!folders && all->task.c->cluster_view) {
+        answer_from_store(all->task.c, reply, answer);
+        return;
     }
+    json_object_set_new(answer, "last-report", last_report_json(all, mailbox->dn));
+    admin_reply_json(reply, answer);
 }
 
-json_t *programs_consoles(struct control *c)
-{
-    json_t *heard = c->gateways ? c->gateways->heard[HEARD_CONSOLES] : NULL;
-    json_t *list = json_array();
-    json_t *report;
-    const char *key;
-    void *next;
-
-    if (heard)
-        expect_first_console(c->gateways);
-    json_object_foreach_safe(heard, next, key, report)
-    {
-        if (x4_json_flag(report, "replaced") && is_silent(c->gateways, report))
-            observations_set(c->gateways, HEARD_CONSOLES, key, NULL);
-        else if (x4_json_text_is(report, "node", own_node(c))) {
-            json_t *row = json_copy(json_object_get(report, "gist"));
-
-            mark_if_silent(c->gateways, HEARD_CONSOLES, key, report);
-            json_object_set(row, "missed", json_object_get(report, "missed"));
-            json_array_append_new(list, row);
-        }
-    }
-    return list;
-}
-
-json_t *programs_console_addresses(const struct control *c)
-{
-    json_t *addresses = json_object();
-
-    JSON_FOR_MEMBER(key, report, c->gateways->heard[HEARD_CONSOLES]) {
-        if (x4_json_text_is(report, "node", own_node(c)) && !x4_json_flag(report, "missed"))
-            json_object_update(
-                addresses, json_object_get(json_object_get(report, "gist"), "listen-addresses"));
-    }
-    return addresses;
-}
-
-/* A web console is identified by the path of its certificate. When a console reports a new path, it
- * replaces any existing consoles that then stop reporting. */
-static void mark_replaced(struct gateways *all, bool at_once)
-{
-    observations_update(all, HEARD_DISMISSALS, FIRST_CONSOLE, json_object(), NULL);
-    JSON_FOR_MEMBER(key, report, all->heard[HEARD_CONSOLES]) {
-        if (!x4_json_text_is(report, "node", own_node(all->task.c)))
-            continue;
-        if (json_object_update_new(
-                report, json_pack("{s:b, s:b}", "replaced", true, "missed", at_once)) == 0)
-            observations_set(all, HEARD_CONSOLES, key, report);
-    }
-}
-
-static bool is_observation(json_t *body)
-{
-    const json_t *peers = json_object_get(body, "peers"), *files = json_object_get(body, "files");
-    bool good =
-        json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s?I, s:[], s?[], s?{} !}",
-                       "certificate", "ends-ms", "peers", "files", "listen-addresses") == 0 &&
-        json_array_size(peers) <= CONF_PEERS;
-
-    for (size_t i = 0; good && i < json_array_size(peers); i++)
-        good =
-            json_unpack_ex(json_array_get(peers, i), NULL, JSON_VALIDATE_ONLY,
-                           "{s:s, s:b, s?s, s?I !}", "name", "standby", "missing", "ahead-s") == 0;
-    for (size_t i = 0; good && i < json_array_size(files); i++)
-        good = json_unpack_ex(json_array_get(files, i), NULL, JSON_VALIDATE_ONLY,
-                              "{s:s, s:s, s:b, s:[], s:[]}", "attribute", "file", "in-use",
-                              "used-by", "contents") == 0;
-    return good && json_dumpb(body, NULL, 0, JSON_COMPACT) <= OBSERVATION_MAX;
-}
-
-static void receive_console_report(struct gateways *all, json_t *body, struct admin_reply *reply)
-{
-    const char *node = own_node(all->task.c);
-    char key[CONF_DN_MAX];
-    json_t *last;
-
-    snprintf(key, sizeof(key), "%s:%s", node, x4_json_text_or(body, "certificate", ""));
-    last = json_object_get(all->heard[HEARD_CONSOLES], key);
-    if (!(admin_reply_rights(reply) & API_CONSOLE)) {
-        admin_reply_error(reply, X4_EDENIED, "permission denied: this request requires %s",
-                          api_right_holder(API_CONSOLE));
-    } else if (!is_observation(body)) {
-        admin_reply_error(reply, X4_EINVAL,
-                          "invalid request: expected certificate, ends-ms and up to %d peers",
-                          CONF_PEERS);
-    } else if (!last && json_object_size(all->heard[HEARD_CONSOLES]) >= CONSOLES_MAX) {
-        admin_reply_error(reply, X4_ELIMIT, "limit of %d web consoles reached", CONSOLES_MAX);
-    } else {
-        if (!last)
-            mark_replaced(all, false);
-        /* Force a write, so that these flags are also cleared in the store. */
-        if (x4_json_flag(last, "replaced") || x4_json_flag(last, "missed"))
-            json_object_del(last, "gist");
-        observations_update(all, HEARD_CONSOLES, key,
-                            json_pack("{s:s, s:i}", "node", node, "valid-s", CONSOLE_VALID_S),
-                            json_deep_copy(body));
-        admin_reply_json(reply, json_pack("{s:i}", "valid-s", CONSOLE_VALID_S));
-    }
-}
+/* ---- gateways and requests ------------------------------------------------------------------- */
 
 static json_t *last_channel(const struct gateways *all, const struct known_gateway *k)
 {
@@ -543,7 +464,7 @@ void programs_dismiss(struct control *c, const char *gateway, const char *object
                                       last_channel(c->gateways, k)),
                             NULL);
     else if (!gateway)
-        mark_replaced(c->gateways, true);
+        consoles_mark_replaced(c->gateways, true);
 }
 
 void control_observe(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -557,5 +478,5 @@ void control_observe(void *ctx, const struct admin_query *query, struct admin_re
     else if (json_object_get(query->body, "gateway"))
         gateway_receive_report(all, query->body, reply);
     else
-        receive_console_report(all, query->body, reply);
+        console_receive_report(all, query->body, reply);
 }
