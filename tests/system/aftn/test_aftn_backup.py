@@ -76,6 +76,7 @@ def test_file_names_do_not_repeat_after_restores(circuit, tmp_path):
     x.nothing_more()
     names = x.centre.collected_names
     assert len(names) >= 4 and names == sorted(set(names))
+    assert {len(name) for name in names} == {len('000000000001.aftn')}
 
 
 def test_a_backup_leaves_checkpoints_to_a_running_gateway(circuit, tmp_path):

@@ -37,12 +37,12 @@ static struct slice describe_seal(const char *path, char out[SEAL_TEXT])
 }
 
 /* The journal's serials are used again, but the centre must not get two files with the same name.
- * The time in milliseconds grows faster than the serials, so this also holds if the same copy is
- * restored twice. */
+ * The time in hundredths of a second grows faster than the serials, so this also holds if the same
+ * copy is restored twice. It fits into the twelve digits that the names always have. */
 static int skip_file_names(struct state *state)
 {
     const int64_t base = state_add(state, &file_names_table, SLICE_NONE, 0);
-    const int64_t step = clock_wall_ms() - base;
+    const int64_t step = clock_wall_ms() / 10 - base;
 
     if (base < 0 || (step > 0 && state_add(state, &file_names_table, SLICE_NONE, step) < 0))
         return X4_EIO;
