@@ -118,6 +118,35 @@ def test_counters_never_repeat(site):
     assert next_numbers() == [numbers[-1] + 1, numbers[-1] + 2]
 
 
+def test_a_complete_copy_continues_the_counter_unless_a_jump_is_pending(site):
+    def next_name():
+        site.order('order')
+        [(_, about)] = site.drop.once().take('bob')
+        return about['file']
+
+    site.drop.configure(in_name='{counter}')
+    assert next_name() == '00000001'
+    site.save()
+    site.restore()
+    assert next_name() == '00000002'
+    site.restore()
+    site.drop.once()
+    site.save()
+    site.restore()
+    assert int(next_name()) > 3
+
+
+def test_a_report_since_the_restore_is_not_the_predecessors(site):
+    """Release 0.7 has restored and run the folders. After the upgrade, a neighbour resends a message."""
+    now_ms = int(time.time() * 1000)
+    site.drop.once()
+    (site.drop.folders / '.work/end-of-run').unlink()
+    record = {'time-ms': now_ms, 'queued-ms': now_ms + 3_600_000}
+    (site.drop.folders / '.work/restored').write_text(json.dumps(record))
+    site.order('resent')
+    assert site.fetch() == ([], ['resent'])
+
+
 def test_mail_that_nobody_has_fetched_from_a_provider_is_new(office):
     office.start()
     drop = RemoteDrop(office.mta, 'ann', {'bob': office.user('bob')}, f'{office.address}:{office.port}')

@@ -7,7 +7,7 @@
 /* x400-backup writes this file, and we add the member PREDECESSOR. */
 #define RESTORE_RECORD WORK "/restored"
 #define PREDECESSOR    "predecessor"
-/* The time of a run's last report, and the seen_limits that were in force then. */
+/* The time of a run's last report, and the limits and counter floor that were in force then. */
 #define END_OF_RUN WORK "/end-of-run"
 
 /* x400drop fetches mail for at most this long without a further report. */
@@ -40,22 +40,30 @@ bool restored_needs_last_report(const struct drop *d)
 }
 
 /* The predecessor is empty if x400d has no report from these folders. Any later run would have sent
- * a report, so folders that record the last report are complete. */
+ * a report, so folders that record the last report are complete. A report since the restore may be
+ * our own, if release 0.7 has run the folders or the record could not be saved. */
 void restored_keep_last_report(struct drop *d, const json_t *answer)
 {
     const struct failure earlier_failure = d->context->failure;
     const json_t *report = json_object_get(answer, "last-report");
-    const bool is_ours = x4_json_text_is(report, "folders", d->folders_id);
-    json_t *predecessor = is_ours ? json_deep_copy(report) : json_object();
+    const int64_t heard_ms = x4_json_int(report, "heard-ms");
+    const bool is_known =
+        x4_json_text_is(report, "folders", d->folders_id) && heard_ms <= d->restored_ms;
+    json_t *predecessor = is_known ? json_deep_copy(report) : json_object();
     json_t *end;
 
     file_load_json(d->context, path_of(END_OF_RUN), &end);
     d->context->failure = earlier_failure;
-    if (is_ours && x4_json_int(end, "heard-ms") == x4_json_int(report, "heard-ms"))
+    if (is_known && x4_json_int(end, "heard-ms") == heard_ms)
         json_object_set(predecessor, "complete", end);
     json_decref(end);
     json_object_set_new(d->restore, PREDECESSOR, predecessor);
     save_if_possible(d, RESTORE_RECORD, d->restore);
+}
+
+static bool is_loss_after_last_report(const json_t *predecessor, const json_t *loss)
+{
+    return x4_json_int(loss, "until-ms") > x4_json_int(predecessor, "heard-ms");
 }
 
 /* The store may lack any amount of the predecessor's work. It may also have forgotten a message
@@ -82,12 +90,23 @@ struct seen_limits restored_seen_limits(const struct drop *d, const json_t *answ
 
     if (!heard_ms) /* as with a provider, or an x400d of release 0.7 */
         return (struct seen_limits){d->restored_ms, x4_json_int(d->restore, "queued-ms")};
-    if (x4_json_int(loss, "until-ms") > heard_ms)
+    if (is_loss_after_last_report(predecessor, loss))
         return limits_after_loss(d, predecessor, loss);
     if (complete) /* Mail that was in doubt after an earlier restore remains so. */
         return (struct seen_limits){x4_json_int(complete, "accepted-ms"),
                                     x4_json_int(complete, "submitted-ms")};
     return (struct seen_limits){earlier(heard_ms + unreported_ms, d->restored_ms), 0};
+}
+
+/* A complete copy has the right counter, except for a jump that was still pending. */
+int64_t restored_counter_floor(const struct drop *d, const json_t *answer)
+{
+    const json_t *predecessor = json_object_get(d->restore, PREDECESSOR);
+    const json_t *complete = json_object_get(predecessor, "complete");
+
+    if (complete && !is_loss_after_last_report(predecessor, json_object_get(answer, "last-loss")))
+        return x4_json_int(complete, "counter-floor");
+    return x4_json_int(d->restore, "counter-floor");
 }
 
 void restored_record_end_of_run(struct drop *d, const json_t *answer)
@@ -98,9 +117,9 @@ void restored_record_end_of_run(struct drop *d, const json_t *answer)
 
     if (!heard_ms)
         return;
-    end =
-        json_pack("{s:I, s:I, s:I}", "heard-ms", (json_int_t)heard_ms, "accepted-ms",
-                  (json_int_t)limits.accepted_ms, "submitted-ms", (json_int_t)limits.submitted_ms);
+    end = json_pack("{s:I, s:I, s:I, s:I}", "heard-ms", (json_int_t)heard_ms, "accepted-ms",
+                    (json_int_t)limits.accepted_ms, "submitted-ms", (json_int_t)limits.submitted_ms,
+                    "counter-floor", (json_int_t)restored_counter_floor(d, answer));
     save_if_possible(d, END_OF_RUN, end);
     json_decref(end);
 }

@@ -25,5 +25,7 @@ void restored_load(struct drop *d);
 bool restored_needs_last_report(const struct drop *d);
 void restored_keep_last_report(struct drop *d, const json_t *answer);
 struct seen_limits restored_seen_limits(const struct drop *d, const json_t *answer);
+/* The counter must continue above this number, or it may repeat names of the predecessor. */
+int64_t restored_counter_floor(const struct drop *d, const json_t *answer);
 /* Call this after the last round, so that a copy of the stopped folders is known to be complete. */
 void restored_record_end_of_run(struct drop *d, const json_t *answer);

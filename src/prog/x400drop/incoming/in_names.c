@@ -4,6 +4,8 @@
 
 #include "conf/node/drop.h"
 #include "ipm/open/edi_scan.h"
+#include "prog/x400drop/core/restored.h"
+#include "prog/x400drop/mailbox/mailbox.h"
 #include "prog/x400drop/settings/name_pattern.h"
 
 /* The suffix of a marker file until it is published. safe_name() never produces '+'. */
@@ -11,7 +13,7 @@
 
 /* The counter is flushed before it is used, so a crash can skip a number but never repeat one.
  *
- * A restored counter is out of date, and so is any fixed step beyond it if the same copy is
+ * A restored counter may be out of date, and so may any fixed step beyond it if the same copy is
  * restored again. x400-backup therefore sets a floor, the time of the restore in milliseconds,
  * which grows faster than files can arrive. */
 static int next_counter(struct drop *d, struct path *value)
@@ -20,7 +22,7 @@ static int next_counter(struct drop *d, struct path *value)
     json_t *counter;
     int error = file_load_json(d->context, path, &counter);
     const int64_t last = x4_json_int(counter, "last");
-    const int64_t floor = x4_json_int(d->restore, "counter-floor");
+    const int64_t floor = restored_counter_floor(d, d->client->mailbox);
     const json_int_t number = (last > floor ? last : floor) + 1;
 
     json_decref(counter);
