@@ -2,6 +2,7 @@
 """With our keepalived.conf, an address moves only after a failure, or when no transfer is using it."""
 import contextlib
 import pathlib
+import re
 import signal
 import subprocess
 import threading
@@ -24,7 +25,7 @@ OPENED = 20020
 class Keepalived:
     """The scripts run as root here, from a build directory that others may write to. Each run is recorded."""
 
-    def __init__(self, lab, node):
+    def __init__(self, lab, node, *options):
         self.log, self.questions = node.directory / 'keepalived.log', node.directory / 'questions'
         self.questions.touch()
         script, config = node.directory / 'x400ctl', node.directory / 'keepalived.conf'
@@ -36,7 +37,8 @@ class Keepalived:
         with open(self.log, 'wb') as log:
             self.process = lab.enter_context(subprocess.Popen(
                 [*node.prefix, 'keepalived', '--dont-fork', '--log-console', '--no-syslog', '--vrrp', '-f',
-                 config, '-p', node.directory / 'main.pid', '-r', node.directory / 'vrrp.pid'], stderr=log))
+                 config, '-p', node.directory / 'main.pid', '-r', node.directory / 'vrrp.pid', *options],
+                stderr=log))
         lab.callback(self.process.terminate)
 
     def takeovers(self):
@@ -173,6 +175,14 @@ def test_the_address_leaves_a_node_that_has_lost_the_database(lab):
     with lab.network.cut('db1', [node.name]):
         wait_moved(lab, address, node)
     wait_at_owners(lab)
+
+
+def test_each_address_is_announced_again_after_a_split(cold):
+    """Timing decides whether a split does harm, so keepalived is asked how it has read the example."""
+    keepalived = Keepalived(cold, cold.nodes[0], '--dump-conf')
+    wait_for(keepalived.takeovers, 'keepalived has started')
+    settings = re.findall(r'after receive higher priority advert = (\w+)', keepalived.log.read_text())
+    assert len(settings) >= len(cold.addresses) and set(settings) == {'true'}
 
 
 def test_an_owner_without_keepalived_does_not_block_its_address(lab):
