@@ -444,6 +444,7 @@ static bool must_withhold(const struct change *ch)
 static void warn_of_impact(void *ctx)
 {
     struct change *ch = ctx;
+    const json_t *remarks;
 
     if (!ch->abandoned && !later_edits_are_read(&ch->later_edits)) {
         task_read(ch, read_later_edits, warn_of_impact);
@@ -456,15 +457,20 @@ static void warn_of_impact(void *ctx)
         refuse_change(ch, ch->abandoned ? X4_EBUSY : X4_ENOMEM);
         return;
     }
+    /* Advisories are not repeated here. x400ctl and other clients take any further text in
+     * "warnings" to mean that a removal leaves mail behind, and refuse the removal. */
     JSON_FOR(warning, ch->impact)
         json_array_append(ch->warnings, json_object_get(warning, "text"));
-    JSON_FOR(warning, ch->advisories)
-        json_array_append(ch->warnings, json_object_get(warning, "text"));
+    remarks = task_keep(ch, impact_remarks_json(ch->prepared->impact));
+    JSON_FOR(remark, remarks)
+        json_array_append(ch->warnings, json_object_get(remark, "text"));
     if (!ch->dry_run && must_withhold(ch))
         ch->dry_run = ch->is_withheld = true;
     warn_of_files(ch);
     warn_of_default_recipients(ch);
-    control_warn_of_older_peers(ch->task.c->p.mta, ch->changes, ch->warnings);
+    /* For the same reason, the dry run of a removal must not gain these texts. */
+    if (!ch->dry_run || ch->changes->counts[DIRECTORY_REMOVED] == 0)
+        control_warn_of_older_peers(ch->task.c->p.mta, ch->changes, ch->warnings);
     continue_change(ch);
 }
 

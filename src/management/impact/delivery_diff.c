@@ -7,7 +7,9 @@
 #include "management/common/forecast_text.h"
 #include "mta/config/lists.h"
 
-enum { MEMBERS_FOLLOWED = 32 };
+/* Once the samples have reached this many recipients, only a few members of a list are followed.
+ * Otherwise an import of many lists would be several times slower. */
+enum { MEMBERS_FOLLOWED = 32, RECIPIENTS_FOLLOWED = 20000, FEW_MEMBERS = 2 };
 
 /* What one configuration does with a sample address. */
 struct fate {
@@ -24,6 +26,8 @@ struct comparison {
     struct delivery_diff *diff;
     const struct delivery_sample *sample;
     struct fate before, after;
+    const struct delivery_sender *sender; /* of the current message */
+    size_t members;                       /* the number to follow in each message */
     bool is_newly_restricted;
 };
 
@@ -33,6 +37,7 @@ struct finding {
     enum impact_kind kind;
     const struct conf_rule *rule;       /* has caused it, or NULL */
     const struct mta_forecast_end *end; /* the failure, or NULL */
+    bool may_be_catch_all;              /* The rule redirects a local recipient by a pattern. */
 };
 
 /* All findings of one kind with the same cause share a warning. */
@@ -41,7 +46,8 @@ struct loss {
     enum impact_kind kind;
     const struct conf_object *cause;
     const char *example, *advice;
-    size_t others; /* the number of further recipients */
+    bool is_direct; /* The example fails at the address itself. */
+    size_t others;  /* the number of further recipients */
 };
 
 static const char *checked(struct delivery_diff *d, const char *text)
@@ -95,9 +101,10 @@ static void find_owner(struct comparison *c, struct fate *f)
     }
 }
 
-static void follow(struct comparison *c, struct fate *f, const struct rule_party *sender)
+static void follow(struct comparison *c, struct fate *f, const struct conf_rule *watched)
 {
     struct impact *h = c->diff->impact;
+    const struct rule_party *sender = &c->sender->party;
     const struct mts_envelope envelope = {
         .originator.address = sender->address,
         .priority = MTS_NORMAL,
@@ -109,11 +116,13 @@ static void follow(struct comparison *c, struct fate *f, const struct rule_party
                                                 .at_ms = h->now_ms,
                                                 .is_fully_specified = true};
 
-    f->forecast = (struct mta_forecast){.limit = MEMBERS_FOLLOWED};
+    f->forecast = (struct mta_forecast){.limit = c->members, .watched = watched};
     if (f->is_unmapped)
         return;
     if (mta_offline_forecast_without_copies(f->router, question, &c->diff->scratch, &f->forecast))
         h->is_out_of_memory = true;
+    for (const struct mta_forecast_end *end = f->forecast.ends; end; end = end->next)
+        c->diff->followed_recipients++;
 }
 
 /* If `address` is NULL, returns the first recipient who gets the message. */
@@ -147,14 +156,21 @@ static bool has_end_like(const struct fate *f, const struct mta_forecast_end *wa
     return false;
 }
 
-/* Returns true if everybody who gets the message in `a` is known to get it in `b` too. */
-static bool is_covered(const struct fate *a, const struct fate *b)
+/* Returns the first recipient who gets the message in `a`, but not in `b`, or NULL. */
+static const struct mta_forecast_end *find_missing(const struct fate *a, const struct fate *b)
 {
     for (const struct mta_forecast_end *end = a->forecast.ends; end; end = end->next) {
         if (!end->why && !has_end_like(b, end))
-            return false;
+            return end;
     }
-    return !a->forecast.is_partial;
+    return NULL;
+}
+
+static bool has_same_recipients(const struct comparison *c)
+{
+    if (c->before.forecast.is_partial || c->after.forecast.is_partial)
+        return false;
+    return !find_missing(&c->before, &c->after) && !find_missing(&c->after, &c->before);
 }
 
 static bool has_same_owner(const struct comparison *c)
@@ -176,56 +192,21 @@ static bool is_changed(const struct comparison *c, const struct conf_object *obj
     return object && impact_is_changed(c->diff->impact, object);
 }
 
-static bool names_senders(const struct filter_term *term)
+/* A rule may surprise whoever passes mail on to the people that it names. The author of a new rule
+ * expects it to cover list members, but not to leave another address without any mail. */
+static bool is_intended_rejection(const struct comparison *c, const struct mta_forecast_end *end)
 {
-    TERM_VALUES(v, term) {
-        if (slice_trim(v->text, "*@").len == 0)
-            return false;
-    }
-    return true;
+    if (!delivery_rule_is_aimed(c->sender, end->rejected_by))
+        return false;
+    return end->is_direct || (is_changed(c, end->rejected_by->object) && arrives(&c->after));
 }
 
-static bool names_recipients(const struct conf_rule *rule, const struct filter_term *term)
-{
-    TERM_VALUES(v, term) {
-        const struct conf_rule_value *meaning = &rule->values[v->index];
-
-        if (!meaning->owner && (meaning->space || rule_value_has_wildcard(v)))
-            return false;
-    }
-    return true;
-}
-
-/* Returns true if the condition names the people whose mail the rule takes. Naming a connector is
- * enough to block or hold a partner's mail, but not for what may be meant as a catch-all. */
-static bool is_aimed(const struct conf_rule *rule)
-{
-    bool names_connector = false;
-    bool may_be_catch_all = rule->action == CONF_REDIRECT;
-
-    RULE_TERMS(term, rule) {
-        if (term->negated)
-            continue;
-        if (term->field == CONF_RULE_TO && names_recipients(rule, term))
-            return true;
-        if (term->field == CONF_RULE_TO)
-            may_be_catch_all = true;
-        else if (term->field == CONF_RULE_CONNECTOR)
-            names_connector |= names_senders(term);
-        else if (SENDER_FIELDS & 1u << term->field && names_senders(term))
-            return true;
-    }
-    return names_connector && !may_be_catch_all;
-}
-
-/* An unchanged rule may surprise whoever forwards mail to the people that it names. */
 static bool is_intended_failure(struct comparison *c, const struct mta_forecast_end *end)
 {
     const struct conf_object *owner = c->after.party.object;
 
     if (end->rejected_by)
-        return is_aimed(end->rejected_by) &&
-               (end->is_direct || is_changed(c, end->rejected_by->object));
+        return is_intended_rejection(c, end);
     if (!end->is_direct || end->obstacle != MTA_OBSTACLE_RESTRICTED || !has_same_owner(c))
         return false;
     if (owner && owner->class_->id == CONF_LIST && !conf_bool(owner, "enabled"))
@@ -301,6 +282,31 @@ static const char *name_of_new_owner(struct comparison *c)
         checked(c->diff, or_address_text(&party->name.address, OR_TEXT_A, &c->diff->scratch)));
 }
 
+/* A forecast names only the rule that takes the original recipient, so each changed rule is asked
+ * whether it takes a list member or a forwarding recipient. */
+static struct finding find_later_redirection(struct comparison *c)
+{
+    const struct conf_rules *rules = c->after.settings->mail_rules;
+    const struct mta_forecast_end *missing = find_missing(&c->before, &c->after);
+    struct fate trial = c->after;
+
+    for (size_t i = 0; missing && rules && i < rules->count; i++) {
+        const struct conf_rule *rule = &rules->rule[i];
+
+        if (rule->action != CONF_REDIRECT || delivery_rule_is_aimed(c->sender, rule) ||
+            !is_changed(c, rule->object))
+            continue;
+        follow(c, &trial, rule);
+        if (trial.forecast.has_met_watched)
+            return (struct finding){
+                TEXT(c->diff, "will be redirected to %s instead of reaching %s",
+                     conf_str(rule->object, "target"),
+                     forecast_end_name(c->before.settings->directory, missing, &c->diff->scratch)),
+                IMPACT_MAIL_DIVERTED, rule};
+    }
+    return (struct finding){.effect = NULL};
+}
+
 /* A recipient's own forwarding and members are no diversion, because they are that recipient's
  * settings. */
 static struct finding find_diversion(struct comparison *c)
@@ -311,31 +317,33 @@ static struct finding find_diversion(struct comparison *c)
     const bool keeps_target = rule && was->taken_by &&
                               slice_eq(slice_str(was->taken_by->target), slice_str(rule->target));
 
-    if (is->held_by && !was->held_by && !is_aimed(is->held_by))
+    if (is->held_by && !was->held_by && !delivery_rule_is_aimed(c->sender, is->held_by))
         return (struct finding){"will be held until you release it", IMPACT_MAIL_STOPPED,
                                 is->held_by};
-    if (is_covered(&c->before, &c->after) && is_covered(&c->after, &c->before))
+    if (has_same_recipients(c))
         return (struct finding){.effect = NULL};
-    if (rule && !keeps_target && (!is_aimed(rule) || !has_same_owner(c)))
+    if (rule && !keeps_target && (!delivery_rule_is_aimed(c->sender, rule) || !has_same_owner(c)))
         return (struct finding){
             TEXT(c->diff, "will be redirected to %s", conf_str(rule->object, "target")),
-            IMPACT_MAIL_DIVERTED, rule};
+            IMPACT_MAIL_DIVERTED, rule,
+            .may_be_catch_all = c->after.party.object && delivery_rule_has_recipient_pattern(rule)};
     if (!rule && !has_same_owner(c))
         return (struct finding){TEXT(c->diff, "will go to %s instead", name_of_new_owner(c)),
                                 IMPACT_MAIL_DIVERTED};
-    return (struct finding){.effect = NULL};
+    return find_later_redirection(c);
 }
 
 /* Returns false if the sender's mail did not arrive before the change either. */
-static bool compare_message(struct comparison *c, const struct rule_party *sender,
+static bool compare_message(struct comparison *c, const struct delivery_sender *sender,
                             struct finding *out)
 {
-    follow(c, &c->before, sender);
+    c->sender = sender;
+    follow(c, &c->before, NULL);
     if (!arrives(&c->before))
         return false;
     if (c->sample->is_made_up && c->before.forecast.taken_by) /* It is an unknown name. */
         return false;
-    follow(c, &c->after, sender);
+    follow(c, &c->after, NULL);
     *out = find_stop(c);
     if (!out->effect && arrives(&c->after))
         *out = find_diversion(c);
@@ -379,10 +387,9 @@ static const struct conf_object *find_cause(const struct comparison *c, const st
 static const char *advice_for(const struct comparison *c, const struct finding *f,
                               const struct conf_object *cause)
 {
-    const bool is_own_rule = f->rule && f->rule->object == cause;
     const bool is_changed_in_place = directory_find(c->after.settings->directory, cause->dn);
 
-    if (is_own_rule && f->kind == IMPACT_MAIL_DIVERTED && c->after.party.object)
+    if (f->may_be_catch_all && f->rule->object == cause)
         return ". For a catch-all that takes only unknown names, use the condition "
                "recipient:unknown";
     if (cause->class_->id == CONF_MAPPING && is_changed_in_place && c->after.is_unmapped)
@@ -390,7 +397,7 @@ static const char *advice_for(const struct comparison *c, const struct finding *
     return "";
 }
 
-static const char *describe_mail(struct comparison *c, const struct rule_party *sender)
+static const char *describe_mail(struct comparison *c, const struct delivery_sender *sender)
 {
     const struct conf_object *owner = c->before.party.object;
     const char *to = c->sample->address;
@@ -403,9 +410,16 @@ static const char *describe_mail(struct comparison *c, const struct rule_party *
         to = impact_show_address(c->diff->impact, &c->before.party.name.address);
     if (!sender)
         return TEXT(c->diff, "mail for %s", to);
-    if (sender->source)
-        return TEXT(c->diff, "mail for %s that arrives on the connector %s", to, sender->name);
-    return TEXT(c->diff, "mail from %s to %s", sender->name, to);
+    if (sender->is_internet)
+        return TEXT(c->diff, "mail for %s that arrives on the connector %s", to,
+                    sender->party.name);
+    if (sender->party.source) /* The partner's other senders may be unaffected. */
+        return TEXT(c->diff, "mail for %s from senders such as %s on the connector %s", to,
+                    impact_show_address(c->diff->impact, &sender->party.address),
+                    sender->party.name);
+    if (sender->party.object == owner)
+        return TEXT(c->diff, "mail for %s from a local sender", to);
+    return TEXT(c->diff, "mail from %s to %s", sender->party.name, to);
 }
 
 static struct loss *find_loss(struct delivery_diff *d, enum impact_kind kind,
@@ -421,7 +435,8 @@ static struct loss *find_loss(struct delivery_diff *d, enum impact_kind kind,
 }
 
 /* `sender` is NULL if the finding applies to all senders. */
-static void add_loss(struct comparison *c, const struct finding *f, const struct rule_party *sender)
+static void add_loss(struct comparison *c, const struct finding *f,
+                     const struct delivery_sender *sender)
 {
     struct delivery_diff *d = c->diff;
     const struct conf_object *cause = find_cause(c, f);
@@ -439,6 +454,7 @@ static void add_loss(struct comparison *c, const struct finding *f, const struct
         return;
     }
     *loss = (struct loss){.kind = f->kind, .cause = cause, .advice = advice_for(c, f, cause)};
+    loss->is_direct = !f->end || f->end->is_direct;
     loss->example =
         checked(d, arena_printf(&d->arena, "%s %s", describe_mail(c, sender), f->effect));
     list_push_back(&d->losses, &loss->link);
@@ -447,9 +463,9 @@ static void add_loss(struct comparison *c, const struct finding *f, const struct
 static void compare_senders(struct comparison *c)
 {
     /* Sender restrictions do not apply to a message without an originator. */
-    static const struct rule_party permitted = {.name = "a permitted sender"};
+    static const struct delivery_sender permitted = {.is_internet = false};
     struct finding first = {.effect = NULL};
-    const struct rule_party *affected = NULL;
+    const struct delivery_sender *affected = NULL;
     size_t arrived = 0, alike = 0;
 
     for (size_t i = 0; i < c->diff->sender_count; i++) {
@@ -458,12 +474,12 @@ static void compare_senders(struct comparison *c)
 
         if (c->sample->is_internet && !sender->is_internet)
             continue;
-        if (!compare_message(c, &sender->party, &finding))
+        if (!compare_message(c, sender, &finding))
             continue;
         arrived++;
         if (finding.effect && !affected) {
             first = finding;
-            affected = &sender->party;
+            affected = sender;
         }
         alike += finding.effect && strcmp(finding.effect, first.effect) == 0;
     }
@@ -479,6 +495,7 @@ bool delivery_diff_compare(struct delivery_diff *d, const struct delivery_sample
     struct comparison c = {
         d, sample, {h->before, h->route_diff->before}, {h->after, h->route_diff->after}};
 
+    c.members = d->followed_recipients < RECIPIENTS_FOLLOWED ? MEMBERS_FOLLOWED : FEW_MEMBERS;
     arena_reset(&d->scratch);
     find_owner(&c, &c.before);
     if (c.before.is_unmapped || (!sample->holder && !c.before.party.object))
@@ -490,16 +507,24 @@ bool delivery_diff_compare(struct delivery_diff *d, const struct delivery_sample
 
 /* ---- warnings -------------------------------------------------------------------------------- */
 
-/* These kinds describe a loss of mail more precisely, so a second warning would add nothing. */
-static bool is_explained(const struct impact *h, const struct conf_object *cause)
+/* These kinds describe a bounce more precisely, so a second warning would add nothing. None of them
+ * says that mail is diverted. */
+static bool is_explained(const struct impact *h, const struct loss *loss)
 {
-    static const enum impact_kind kinds[] = {IMPACT_ADDRESSES_CLAIMED, IMPACT_ROUTE_LOST,
-                                             IMPACT_STATION_CUT_OFF,   IMPACT_MEMBERS_LOST,
-                                             IMPACT_RULE_CONDITION,    IMPACT_PARTNERS_BLOCKED,
-                                             IMPACT_LEADS_NOWHERE,     IMPACT_DEPUTY_CIRCLE};
+    static const struct {
+        enum impact_kind kind;
+        bool is_about_targets; /* It explains only the failure of mail that is passed on. */
+    } others[] = {{IMPACT_ADDRESSES_CLAIMED},   {IMPACT_ROUTE_LOST},
+                  {IMPACT_STATION_CUT_OFF},     {IMPACT_MEMBERS_LOST},
+                  {IMPACT_RULE_CONDITION},      {IMPACT_PARTNERS_BLOCKED, true},
+                  {IMPACT_LEADS_NOWHERE, true}, {IMPACT_DEPUTY_CIRCLE, true}};
 
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
-        if (impact_has_warned(h, kinds[i], cause))
+    if (loss->kind == IMPACT_MAIL_DIVERTED)
+        return false;
+    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+        if (others[i].is_about_targets && loss->is_direct)
+            continue;
+        if (impact_has_warned(h, others[i].kind, loss->cause))
             return true;
     }
     return false;
@@ -511,7 +536,7 @@ void delivery_diff_warn(struct delivery_diff *d)
         const struct loss *loss = LIST_ITEM(link, struct loss, link);
         const char *others = "";
 
-        if (is_explained(d->impact, loss->cause))
+        if (is_explained(d->impact, loss))
             continue;
         if (loss->others)
             others = TEXT(d, ". At least %zu other recipient%s affected", loss->others,

@@ -4,6 +4,7 @@
  * the final recipients, so it needs no knowledge of individual attributes. Private to impact/.
  *
  *   delivery_samples.c  chooses the senders and the addresses
+ *   delivery_rules.c    recognizes the rules whose effect is intended
  *   delivery_diff.c     follows the messages, and warns about the differences
  *
  * As in the routing diff, a poor sample can omit a loss, but cannot show a wrong one. */
@@ -37,7 +38,12 @@ struct delivery_diff {
     struct arena arena;
     struct arena scratch; /* reset for each sample */
     struct list losses;
+    size_t followed_recipients;
 };
+
+/* Returns true if the condition names the people whose mail the rule takes from this sender. */
+bool delivery_rule_is_aimed(const struct delivery_sender *sender, const struct conf_rule *rule);
+bool delivery_rule_has_recipient_pattern(const struct conf_rule *rule);
 
 /* Returns true if a sender restriction of the address's owner now rejects some of its mail. That is
  * intended, but may affect those who pass mail on to the owner. */

@@ -4,6 +4,7 @@
  * tried with a sample of the whole site. */
 #include "management/impact/delivery_diff.h"
 
+#include "base/compare.h"
 #include "conf/directory/index/address_index.h"
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/served.h"
@@ -13,6 +14,7 @@
 /* Limits on the work for a large site or change. */
 enum {
     CHANGED_SAMPLED = 500, /* recipients and aliases */
+    KINDS_OF_EDIT = 100,
     SAMPLED_OF_A_CLASS = 50,
     SAMPLED_IN_LARGE_SITE = 12,
     UNITS_SAMPLED = 100,
@@ -33,6 +35,7 @@ struct sampler {
     struct address_map *own_maps[MAPPINGS_SAMPLED];
     size_t own_map_count;
     size_t source_searches;
+    size_t kinds_of_edit;
     struct arena texts; /* reset for each recipient */
 };
 
@@ -58,6 +61,7 @@ static void add_local_sender(struct sampler *s)
     }
 }
 
+/* A partner's sender is one whom its connector accepted before the change. */
 static void add_remote_sender(struct delivery_diff *d, const struct conf_object *old_connector,
                               bool is_internet)
 {
@@ -67,7 +71,8 @@ static void add_remote_sender(struct delivery_diff *d, const struct conf_object 
 
     if (!connector)
         return;
-    rule_sample_connector(d->impact, connector, &d->arena, &sender->party);
+    rule_sample_connector(d->impact, is_internet ? connector : old_connector, &d->arena,
+                          &sender->party);
     sender->is_internet = is_internet;
     d->sender_count++;
 }
@@ -235,6 +240,45 @@ static void try_changed(struct sampler *s, const struct conf_diff_item *item)
         try_alias(s, item->after, false, item->after);
 }
 
+static size_t count_values(const json_t *value)
+{
+    return json_is_array(value) ? json_array_size(value) : value != NULL;
+}
+
+/* Names the attributes of `a` that differ in `b`, and whether `b` has more or fewer values. */
+static void describe_edit(const struct conf_object *a, const struct conf_object *b, struct buf *out)
+{
+    if (!a || !b) {
+        buf_text(out, a ? "-" : "+");
+        return;
+    }
+    JSON_FOR_MEMBER(name, value, a->json) {
+        const json_t *other = json_object_get(b->json, name);
+
+        if (!json_equal(value, other))
+            buf_printf(out, " %s%d", name, COMPARE(count_values(value), count_values(other)));
+    }
+}
+
+/* A sample at even intervals would miss the one disabled mailbox among thousands that only get a
+ * new display name. */
+static bool is_new_kind_of_edit(struct sampler *s, const struct conf_diff_item *item)
+{
+    struct impact *h = s->diff.impact;
+
+    if (s->kinds_of_edit == KINDS_OF_EDIT)
+        return false;
+    arena_reset(&h->arena);
+    buf_reset(&h->key);
+    buf_printf(&h->key, "edit of a %s", item->class_->name);
+    describe_edit(item->before, item->after, &h->key);
+    describe_edit(item->after, item->before, &h->key);
+    if (!impact_is_first(h, IMPACT_MAIL_STOPPED, buf_view(&h->key)))
+        return false;
+    s->kinds_of_edit++;
+    return true;
+}
+
 static void try_changed_recipients(struct sampler *s)
 {
     const struct conf_diff *changes = s->diff.changes;
@@ -244,8 +288,12 @@ static void try_changed_recipients(struct sampler *s)
         count += has_existing_address(&changes->items[i]);
     interval = 1 + count / CHANGED_SAMPLED;
     for (size_t i = 0; i < changes->count; i++) {
-        if (has_existing_address(&changes->items[i]) && passed++ % interval == 0)
-            try_changed(s, &changes->items[i]);
+        const struct conf_diff_item *item = &changes->items[i];
+
+        if (!has_existing_address(item))
+            continue;
+        if (passed++ % interval == 0 || is_new_kind_of_edit(s, item))
+            try_changed(s, item);
     }
 }
 
@@ -299,6 +347,7 @@ static void try_domain(struct sampler *s, const struct conf_object *o)
 static void try_samples(struct sampler *s)
 {
     const struct conf_diff *changes = s->diff.changes;
+    const struct conf_rules *rules = s->diff.impact->after->mail_rules;
     bool may_affect_everybody = false;
     size_t domains = 0;
 
@@ -310,6 +359,9 @@ static void try_samples(struct sampler *s)
             add_map_of(s, item->before);
     }
     try_changed_recipients(s);
+    /* A rule may redirect anybody's mail to a recipient that now has a sender restriction. */
+    if (s->source_searches > 0 && rules && rules->may_redirect)
+        may_affect_everybody = true;
     if (may_affect_everybody)
         try_site(s);
     for (size_t i = 0; i < changes->count && domains < CHANGED_SAMPLED; i++) {

@@ -88,9 +88,9 @@ static const struct {
                               impact_check_deputies},
     [IMPACT_RECEIPTS_DOUBLED] = {"receipts-doubled", "mailboxes may send receipts twice",
                                  OF(MAILBOX), impact_check_receipts},
-    [IMPACT_MAIL_STOPPED] = {"mail-stopped", "of the tested objects stop mail",
+    [IMPACT_MAIL_STOPPED] = {"mail-stopped", "changes in the tested sample stop mail",
                              .is_advisory = true},
-    [IMPACT_MAIL_DIVERTED] = {"mail-diverted", "of the tested objects divert mail",
+    [IMPACT_MAIL_DIVERTED] = {"mail-diverted", "changes in the tested sample divert mail",
                               .is_advisory = true},
     [IMPACT_MATCHES_NOTHING] = {"matches-nothing", "rules or addresses match no mail",
                                 RECIPIENTS | OF(GATEWAY), impact_check_patterns,
@@ -459,14 +459,18 @@ static json_t *summarize_excess(const struct impact *h, int kind, json_t *warnin
         json_sprintf("%zu more %s, beginning with %s", count, kinds[kind].rest, conf_dn_leaf(dn)));
 }
 
-/* A sync withholds every entry with a warning that is not advisory. A member that partners
- * cannot reach must still be added, or it would lose the list's local mail too. */
-static bool is_advisory(const struct impact *h, int kind)
+enum category { HARM, REMARK, ADVISORY };
+
+/* A sync withholds every entry that has a harm. A member that partners cannot reach must still be
+ * added, or it would lose the list's local mail too. */
+static enum category category_of(const struct impact *h, int kind)
 {
-    return kinds[kind].is_advisory || (h->is_sync && kind == IMPACT_PARTNERS_BLOCKED);
+    if (kinds[kind].is_advisory)
+        return ADVISORY;
+    return h->is_sync && kind == IMPACT_PARTNERS_BLOCKED ? REMARK : HARM;
 }
 
-static json_t *list_warnings(const struct impact *h, bool advisories)
+static json_t *list_warnings(const struct impact *h, enum category category)
 {
     json_t *all = json_array();
 
@@ -475,7 +479,7 @@ static json_t *list_warnings(const struct impact *h, bool advisories)
         return NULL;
     }
     for (int kind = 0; kind < IMPACT_KINDS; kind++) {
-        if (is_advisory(h, kind) != advisories)
+        if (category_of(h, kind) != category)
             continue;
         JSON_FOR_AT(i, warning, h->warnings[kind]) {
             const bool is_summary = i == WARNINGS_LISTED && h->unlisted[kind] > 0;
@@ -492,12 +496,17 @@ static json_t *list_warnings(const struct impact *h, bool advisories)
 
 json_t *impact_json(const struct impact *h)
 {
-    return list_warnings(h, false);
+    return list_warnings(h, HARM);
+}
+
+json_t *impact_remarks_json(const struct impact *h)
+{
+    return list_warnings(h, REMARK);
 }
 
 json_t *impact_advisories_json(const struct impact *h)
 {
-    return list_warnings(h, true);
+    return list_warnings(h, ADVISORY);
 }
 
 json_t *impact_routing_json(const struct impact *h)

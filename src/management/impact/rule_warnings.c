@@ -378,8 +378,7 @@ static void check_has_examples(struct rule_trial *t)
         impact_has_warned(t->impact, IMPACT_MATCHES_NOTHING, rule))
         return;
     impact_report(t->impact, IMPACT_MATCHES_NOTHING, rule,
-                  "it applies to none of the sample messages, so it probably has no effect; check "
-                  "its condition");
+                  "it applies to none of the sample messages; check its condition");
 }
 
 /* ---- mail that bounces ----------------------------------------------------------------------- */

@@ -11,9 +11,11 @@ PROMPT = '[y/N] '
 
 
 def run_at_terminal(command, answer='n', meanwhile=lambda: None, env=None):
-    """Returns the exit status and the screen. meanwhile() runs while a question is open."""
+    """Returns the exit status and the screen. meanwhile() runs while a question is open.
+    The command leads its process group, like one that is typed into a shell."""
     master, slave = pty.openpty()
     process = subprocess.Popen([*map(str, command)], stdin=slave, stdout=slave, stderr=slave,
+                               start_new_session=True,
                                env={**(env or os.environ), 'NO_COLOR': '1'})
     os.close(slave)
     screen = b''

@@ -84,6 +84,15 @@ def test_leaving_the_1984_protocol_warns_of_the_body_parts(london):
     assert not warns('open-interval=9')
 
 
+def test_the_warning_does_not_stop_a_file_that_removes_an_object(london):
+    mta, mailbox = london.mta, london.here.mailbox('spare')
+    mta.ctl('add', 'mailbox', 'spare')
+    mta.ctl('set', london.dn, 'conformance=1984')
+    connector = {**mta.ctl('export', '--secrets')['objects'][london.dn], 'conformance': '1988-normal'}
+    file = json.dumps({'objects': {london.dn: connector, mailbox: None}}).encode()
+    assert any('body-parts' in text for text in mta.ctl('apply', '-', text_input=file)['warnings'])
+
+
 def test_connection_details_with_the_1984_protocol_set_the_body_parts(london, world, tmp_path):
     berne = Place('berne', country='CH')
     partner = world.mta(berne, site(berne, [london.here], conformance='1984')).start()

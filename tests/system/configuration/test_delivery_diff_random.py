@@ -27,16 +27,19 @@ OLD_DOMAIN = 'old.example.com'
 INTERNET_ADDRESSES = [f'info@{DOMAIN}',
                       *(f'{name}@{domain}' for name in NAMES for domain in (DOMAIN, OLD_DOMAIN))]
 OURS = 'O=Test; P=LONDON; A= ; C=GB'
+# The kinds of warning that say that mail will not arrive where it did.
+LOSS_KINDS = {'mail-stopped', 'mail-diverted', 'route-lost', 'route-moved', 'members-lost', 'leads-nowhere',
+              'partners-blocked', 'deputy-circle', 'rule-condition'}
 AUTHOR = 'abe'  # This mailbox only sends, and never changes.
 
 
 class RandomSite:
-    """`objects` is the site file. Each method in ACCIDENTS or DECISIONS edits it."""
+    """`objects` is the site file. Each method in ACCIDENTS, DECISIONS or REFUSALS edits it."""
 
     def __init__(self, x, partner, seed):
         self.x, self.mta, self.here, self.partner = x, x.mta, x.here, partner
         self.api, self.draw = Api(x.mta), random.Random(seed)
-        self.numbers = itertools.count()
+        self.numbers, self.named = itertools.count(), None
         self.gateway = gateway_dn(self.here)
         self.objects = site_file(self.here, partner.place, x.gate)['objects']
         self.objects[self.here.mailbox(AUTHOR)] = {'addresses': [self.here.user(AUTHOR)]}
@@ -108,7 +111,8 @@ class RandomSite:
     def add_wide_rule(self):
         self.add_rule(self.draw.choice([
             f'to:*@{DOMAIN}', f'connector:* to:*@{DOMAIN}', 'to:S=b*', 'to:*@example.org', 'recipient:local',
-            'recipient:remote', 'recipient:unknown', f'-to:{self.draw.choice(NAMES)}', 'size>1M']),
+            'recipient:remote', 'recipient:unknown', f'-to:{self.draw.choice(NAMES)}', 'size>1M',
+            'from:S=*', 'from:*@*.*']),
             ['reject', 'redirect', 'redirect', 'copy'])
 
     # ---- changes that say whose mail goes elsewhere; they must warn if an address gets no mail at all ----
@@ -125,6 +129,26 @@ class RandomSite:
     def add_aimed_rule(self):
         self.add_rule(f'to:{self.draw.choice(NAMES)}', ['redirect', 'copy'])
 
+    # ---- changes that refuse some mail for one recipient; they must warn if other addresses lose theirs ----
+
+    def restrict_senders(self):
+        self.named = self.draw.choice(NAMES)
+        self.objects[self.dn(self.named)].update(
+            self.draw.choice([{'accept-from': [AUTHOR]}, {'reject-from': [self.partner.place.space]}]))
+
+    def reject_recipient(self):
+        self.named = self.draw.choice(NAMES)
+        self.add_rule(f'to:{self.named}', ['reject'])
+
+    def is_named(self, address):
+        """Returns true if the address belongs to the recipient of the last refusal."""
+        aliases = {o['internet-address']: o['or-address'] for o in self.objects.values()
+                   if 'internet-address' in o}
+        if '@' in address:
+            address = aliases.get(address, self.here.user(address.partition('@')[0]))
+        return address in self.objects[self.dn(self.named)]['addresses']
+
+    REFUSALS = restrict_senders, reject_recipient
     ACCIDENTS = (edit_mapping, edit_mapping, remove_object, edit_alias, edit_recipient, edit_relay_policy,
                  edit_routes, add_wide_rule, add_wide_rule)
     DECISIONS = forward, edit_members, add_aimed_rule
@@ -193,16 +217,21 @@ class RandomSite:
         return places
 
 
-def check(change, answer, before, after):
-    kinds = {warning['kind'] for warning in answer.get('harms', []) + answer.get('advisories', [])}
-    kinds -= {'sender-rejected', 'bounces-off-site'}  # These are about outbound mail, and announce no loss.
+def check(site, change, answer, before, after):
+    warnings = answer.get('harms', []) + answer.get('advisories', [])
+    kinds = {warning['kind'] for warning in warnings}
     if change in RandomSite.ACCIDENTS:
         lost = {mail: (places, after.get(mail)) for mail, places in before.items()
                 if not places <= after.get(mail, set())}
     else:
         lost = {mail: places for mail, places in before.items() if mail not in after}
-    print(change.__name__, f'{len(lost)} lost', answer['changes'], answer['warnings'], sep='\n    ')
-    assert kinds or not lost, lost
+    if change in RandomSite.REFUSALS:
+        lost = {mail: places for mail, places in lost.items() if not site.is_named(mail[1])}
+    print(change.__name__, f'{len(lost)} lost', answer['changes'], warnings, sep='\n    ')
+    assert kinds & LOSS_KINDS or not lost, lost
+    is_diverted = any(after.get(mail, set()) - before[mail] for mail in lost)
+    if is_diverted and change is RandomSite.add_wide_rule:
+        assert kinds & {'mail-diverted', 'mail-stopped'}, lost
     return bool(lost), bool(kinds & {'mail-stopped', 'mail-diverted'})
 
 
@@ -221,14 +250,15 @@ def test_a_change_that_loses_real_mail_has_warned(crossing, seed):
             answer, old_objects = None, site.objects
             while not answer:
                 site.objects = copy.deepcopy(old_objects)
-                change = site.draw.choice(site.ACCIDENTS + site.DECISIONS)
+                change = site.draw.choice(site.ACCIDENTS + site.DECISIONS + site.REFUSALS)
                 change(site)
                 answer = site.apply()
             after = site.observe()
-            has_lost, claims_loss = check(change, answer, before, after)
+            has_lost, claims_loss = check(site, change, answer, before, after)
             assert before != after or not claims_loss
             losses += has_lost
-            if answer['warnings']:  # The administrator rolls back, so all addresses keep existing.
+            # The administrator rolls back, so all addresses keep existing.
+            if answer['warnings'] or 'advisories' in answer or change in site.REFUSALS:
                 site.objects = old_objects
                 assert site.apply()
             else:

@@ -38,14 +38,18 @@ def mta(world):
     return populate(world.mta(here, site_file(here, PARIS, Place('gate'))).start())
 
 
+def texts_of(answer):
+    return '\n'.join(answer['warnings'] + [advisory['text'] for advisory in answer.get('advisories', [])])
+
+
 def dry_run(mta, condition, action='reject', **more):
     rule = {'class': 'rule', 'name': 'new', 'attributes': {'condition': condition, 'action': action, **more}}
     answer = Api(mta).post('/v1/objects', rule, dry_run=1)
-    return answer['rule-previews'][0], '\n'.join(answer['warnings'])
+    return answer['rule-previews'][0], texts_of(answer)
 
 
 def warnings(mta, *words):
-    return '\n'.join(mta.ctl(*words, '--dry-run')['warnings'])
+    return texts_of(mta.ctl(*words, '--dry-run'))
 
 
 @pytest.mark.parametrize('condition, meaning', [

@@ -225,7 +225,7 @@ declare namespace Api {
     /** The impact warnings. Absent if there are none. */
     harms?: Harm[];
     /**
-     * The impact warnings that if-no-impact ignores. Their texts follow those of `harms` in
+     * The impact warnings that if-no-impact ignores. Their texts are not repeated in
      * `warnings`. Absent if there are none.
      */
     advisories?: Harm[];

@@ -9,25 +9,21 @@
 #include "prog/x400ctl/config/config.h"
 
 #include <assert.h>
+#include <unistd.h>
 
 /* Limits the objects listed before the confirmation prompt, so that they fit on the screen. */
 enum { REVIEWED_OBJECTS = 20 };
-
-size_t count_impact_warnings(const json_t *answer)
-{
-    return json_array_size(json_object_get(answer, "harms")) +
-           json_array_size(json_object_get(answer, "advisories"));
-}
 
 /* ---- what a removal leaves behind ------------------------------------------------------------ */
 
 static bool leaves_mail_behind(const json_t *answer)
 {
     const size_t all_warnings = json_array_size(json_object_get(answer, "warnings"));
+    const size_t impact_warnings = json_array_size(json_object_get(answer, "harms"));
 
     if (!find_item(json_object_get(answer, "changes"), "change", "removed"))
         return false;
-    return all_warnings > count_impact_warnings(answer);
+    return all_warnings > impact_warnings;
 }
 
 /* Uses a dry run to reject a change that would leave queued messages or mailbox entries behind.
@@ -69,6 +65,20 @@ static bool is_careless(const struct args *args, const struct upload *upload)
 }
 
 /* ---- asking ---------------------------------------------------------------------------------- */
+
+/* A script that is started at a terminal inherits it, and must not stop at an advisory. A shell
+ * gives a typed command its own process group, whereas a script's commands join the script's. */
+static bool is_typed_command(void)
+{
+    return getpgrp() == getpid();
+}
+
+bool needs_confirmation(const json_t *answer)
+{
+    if (json_object_get(answer, "harms"))
+        return true;
+    return json_object_get(answer, "advisories") && is_typed_command();
+}
 
 /* Shows a withheld change and asks whether to apply it. Returns the exit status. */
 static int confirm_withheld(const struct ctl *ctl, const json_t *withheld)
@@ -133,8 +143,9 @@ static bool send_and_ask(struct request *r)
 
     if (may_change_retention(r))
         confirm_retention(r);
-    request_add(r, "if-no-warning", "1");
-    request_add(r, "if-harmless", "1"); /* Releases before 0.8.0 ignore if-no-warning. */
+    request_add(r, "if-harmless", "1"); /* Release 0.3.0 does not support if-no-impact. */
+    if (is_typed_command())
+        request_add(r, "if-no-warning", "1");
     while (send_once(r) && x4_json_flag(r->json, "withheld")) {
         if (withheld)
             printf("The configuration has changed in the meantime. Your change would now be:\n");

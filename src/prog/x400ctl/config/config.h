@@ -80,8 +80,8 @@ void show_list_difference(const json_t *change, const char *indent);
 /* Prints the warnings of a change, anything that could not be reverted, and the effect on queued
  * messages. */
 show_fn show_consequences;
-/* The number of harms and advisories. They come first in "warnings". */
-size_t count_impact_warnings(const json_t *answer);
+/* Returns true if request_change() will ask about the warnings of this dry run at a terminal. */
+bool needs_confirmation(const json_t *answer);
 /* Like request_change(), with a CSV file as the body. */
 bool send_sheet(struct request *r, struct slice sheet);
 

@@ -11,7 +11,8 @@
 #include <string.h>
 
 enum { SHORT_LIST = 3, VALUES_SHOWN = 20, READABLE_OBJECTS = 200, ROUTING_LINES = 20 };
-enum { EXAMPLES_SHOWN = 2, RULES_SHOWN = 8 };
+/* These keep a preview to about ten lines. */
+enum { EXAMPLES_SHOWN = 2, RULES_SHOWN = 8, ROUTING_LINES_ON_SCREEN = 4 };
 
 static const struct kind {
     const char *change, *mark, *done, *verb;
@@ -215,6 +216,20 @@ static void show_warning(const char *text)
     buf_free(&space);
 }
 
+/* "warnings" begins with the texts of the harms, and ends with mere information. */
+static void show_warnings(const json_t *json)
+{
+    const json_t *warnings = json_object_get(json, "warnings");
+    const size_t harms = json_array_size(json_object_get(json, "harms"));
+
+    JSON_FOR(harm, json_object_get(json, "harms"))
+        show_warning(x4_json_text_or(harm, "text", ""));
+    JSON_FOR(advisory, json_object_get(json, "advisories"))
+        show_warning(x4_json_text_or(advisory, "text", ""));
+    for (size_t i = harms; i < json_array_size(warnings); i++)
+        show_warning(json_string_value(json_array_get(warnings, i)));
+}
+
 static void show_changed_route(const json_t *route)
 {
     const char *from = x4_json_text(route, "from");
@@ -247,11 +262,12 @@ static void show_routing_line(const char *text)
 static void show_routing_lines(const json_t *changes, long long not_listed, const char *noun)
 {
     const size_t listed = json_array_size(changes);
-    const long long only_in_json = listed > ROUTING_LINES ? (long long)(listed - ROUTING_LINES) : 0;
+    const size_t most = output_is_for_people() ? ROUTING_LINES_ON_SCREEN : ROUTING_LINES;
+    const long long only_in_json = listed > most ? (long long)(listed - most) : 0;
     const long long more = only_in_json + not_listed;
 
     JSON_FOR_AT(i, change, changes) {
-        if (i < ROUTING_LINES)
+        if (i < most)
             show_routing_line(x4_json_text_or(change, "text", ""));
     }
     if (only_in_json)
@@ -330,8 +346,7 @@ void show_consequences(const json_t *json)
 {
     const json_t *queued = json_object_get(json, "queued");
 
-    JSON_FOR(item, json_object_get(json, "warnings"))
-        show_warning(json_string_value(item));
+    show_warnings(json);
     /* The diff is for reviewing a change, so it is not printed once the change has been applied. */
     if (x4_json_flag(json, "dry-run") || x4_json_flag(json, "withheld"))
         show_routing(json_object_get(json, "routing"));

@@ -88,6 +88,6 @@ void confirm_retention(struct request *change)
         }
     }
     /* A change with impact warnings is confirmed together with those warnings. */
-    if (change->status == EXIT_DONE && total && count_impact_warnings(change->json) == 0)
+    if (change->status == EXIT_DONE && total && !needs_confirmation(change->json))
         change->status = confirm(&change->ctl->args, "Reduce the retention period?");
 }
