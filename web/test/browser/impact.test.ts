@@ -100,7 +100,39 @@ test('the review of a rule begins with the mail that it diverts', async (world) 
     ada.role('dialog').filter({ hasText: /mail for ann will be redirected to bob.*What the rule/ }),
   );
   await ada.check('diverted mail');
+  await ada.resize({ width: 390, height: 660 });
+  await ada.check('diverted mail on a phone');
   await ada.click('Apply');
   await ada.confirmPassword();
   await ada.sees(/^Applied/);
+});
+
+test('the review folds several rules and a long routing diff', async (world) => {
+  const { london, admin } = await world.pair();
+  const objects: Record<string, object> = {};
+  for (let n = 0; n < 9; n++) {
+    const mailbox = london.mailbox(`user${n}`);
+    objects[mailbox] = { addresses: [london.user(`user${n}`)] };
+    if (n < 3)
+      objects[mailbox.replace('cn=Recipients', 'cn=Configuration/cn=Rules')] = {
+        condition: `to:user${n}`,
+        action: 'hold',
+      };
+  }
+  const ada = await world.signIn(admin, 'ada', '/changes');
+  await ada.page
+    .locator('input[type=file]')
+    .first()
+    .setInputFiles({
+      name: 'more.yaml',
+      mimeType: 'application/yaml',
+      buffer: Buffer.from(JSON.stringify({ objects })),
+    });
+  await ada.sees(ada.role('heading', 'What the rules will do'));
+  const shown = (text: RegExp) => ada.page.getByText(text).locator('visible=true').count();
+  assert.deepEqual([await shown(/^Mail for /), await shown(/^Examples$/)], [4, 0]);
+  await ada.click(ada.page.getByText('5 more'));
+  await ada.click(ada.page.getByText(/^user1: /));
+  assert.deepEqual([await shown(/^Mail for /), await shown(/^Examples$/)], [9, 1]);
+  await ada.check('folded');
 });

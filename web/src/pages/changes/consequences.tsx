@@ -8,7 +8,7 @@ import { errorsOf } from '../directory/draft';
 import { HIDDEN } from '../directory/values';
 
 const WARNINGS_SHOWN = 10;
-const ROUTING_CHANGES_SHOWN = 20;
+const ROUTING_CHANGES_SHOWN = 4;
 
 /** `source` is the text of a site file, whose wrong lines are then shown. */
 export function Refusal({ error, source }: { error?: ApiError; source?: string }) {
@@ -61,7 +61,7 @@ export function losesPassword({ changes }: Api.ChangeResult): boolean {
   );
 }
 
-/** The impact warnings, whose texts are also at the start of `plan.warnings`. */
+/** The impact warnings, with the most serious first. */
 export function impactOf(plan?: Api.ChangeResult): Api.Harm[] {
   return [...(plan?.harms ?? []), ...(plan?.advisories ?? [])];
 }
@@ -85,18 +85,28 @@ export function Impact({ plan }: { plan: Api.ChangeResult }) {
 
 function RoutingLines(props: { title: string; lines?: Api.RoutingChange[]; notListed?: number }) {
   const { title, lines = [], notListed = 0 } = props;
-  const shown = lines.slice(0, ROUTING_CHANGES_SHOWN);
-  const more = lines.length - shown.length + notListed;
-  if (shown.length + more === 0) return null;
+  if (lines.length + notListed === 0) return null;
+  const paragraphs = lines.map(({ text, warning }) => (
+    <p key={text} class={warning && 'bad'}>
+      <Text>{text}</Text>
+    </p>
+  ));
+  const folded = paragraphs.slice(ROUTING_CHANGES_SHOWN);
+  const unlisted = notListed > 0 && <small>and {count(notListed)} more</small>;
   return (
     <>
       <h3>{title}</h3>
-      {shown.map(({ text, warning }) => (
-        <p key={text} class={warning && 'bad'}>
-          <Text>{text}</Text>
-        </p>
-      ))}
-      {more > 0 && <small>and {count(more)} more</small>}
+      {paragraphs.slice(0, ROUTING_CHANGES_SHOWN)}
+      {folded.length === 0 && unlisted}
+      {folded.length > 0 && (
+        <details>
+          <summary>{count(folded.length + notListed)} more</summary>
+          <div class="stack">
+            {folded}
+            {unlisted}
+          </div>
+        </details>
+      )}
     </>
   );
 }
@@ -151,9 +161,9 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
   );
 }
 
-/** Shows the general warnings. The impact warnings at the start of `plan.warnings` are skipped. */
+/** Shows the general warnings. The harms at the start of `plan.warnings` are skipped. */
 export function Warnings({ plan }: { plan: Api.ChangeResult }) {
-  const all = [...notReverted(plan), ...plan.warnings.slice(impactOf(plan).length).map(nameOf)];
+  const all = [...notReverted(plan), ...plan.warnings.slice(plan.harms?.length).map(nameOf)];
   if (losesPassword(plan)) all.unshift('The old password is not kept, so it cannot be restored.');
   if (!all.length) return null;
   return (

@@ -29,7 +29,7 @@ import {
   Warnings,
 } from './consequences';
 import { Difference } from './difference';
-import { RulePreview } from './rule-preview';
+import { RulePreviews } from './rule-preview';
 
 export const ifMatch = (revision?: number) =>
   revision ? { 'If-Match': `"${revision}"` } : undefined;
@@ -60,7 +60,8 @@ interface ReviewProps {
 }
 
 function tell(done: string, result: Api.ChangeResult, undo?: () => unknown): void {
-  const [warning, ...more] = [...notReverted(result), ...result.warnings];
+  const advisories = (result.advisories ?? []).map(({ text }) => text);
+  const [warning, ...more] = [...notReverted(result), ...result.warnings, ...advisories];
   if (!warning) toast(done, { ofPage: true, undo });
   else
     toast(`${done} Warning: ${warning}${more.length ? ` (and ${more.length} more)` : ''}`, {
@@ -167,9 +168,7 @@ export function Review(props: ReviewProps) {
       {plan?.sheet && <SheetReport sheet={plan.sheet} />}
       {plan && <Warnings plan={plan} />}
       {empty && <Empty title={nothing} />}
-      {plan?.['rule-previews']?.map((preview) => (
-        <RulePreview key={preview.rule} preview={preview} />
-      ))}
+      <RulePreviews previews={plan?.['rule-previews']} />
       {plan && !blocked && <Difference changes={plan.changes} total={plan.sheet?.changes} />}
       <Routing routing={plan?.routing} />
       <QueuedMail queued={plan?.queued} />
