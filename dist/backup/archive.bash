@@ -16,11 +16,18 @@
 #   unsaved        only in an incomplete archive: the units that could not be saved
 #   SHA256SUMS     the checksums of all other members
 
-# Creates an inner archive, and reads it back. x400drop needs the nanoseconds of the POSIX format.
+# Creates or extends an inner archive. x400drop needs the nanoseconds of the POSIX format.
 # Status 1 only means that a file changed meanwhile, as happens while an application is writing it.
-pack() { # ARCHIVE TAR-ARGUMENT...
-    tar --format=posix --acls --warning=none -cf "$@" || [ $? = 1 ] || return
+write_tar() { # TAR-ARGUMENT...
+    tar --format=posix --acls --warning=none "$@" || [ $? = 1 ]
+}
+
+read_back() { # ARCHIVE
     tar -tf "$1" >/dev/null
+}
+
+pack() { # ARCHIVE TAR-ARGUMENT...
+    write_tar -cf "$@" && read_back "$1"
 }
 
 # Prints the contents of a file that may be compressed with zstd.
@@ -58,21 +65,26 @@ is_partial_archive() { # FILE
     tar -t partial <"$1" &>/dev/null
 }
 
-# The archive gets its name only after it has been flushed, dropped from the page cache, and compared
-# with the members, which have been verified already.
+# Writes a draft, which is flushed, dropped from the page cache, and compared with the members. Large records
+# halve the time that tar takes.
 write_archive() { # FILE, or - for standard output
-    local sums draft=$WORK/.archive
-    sums=$(cd "$WORK" && sha256sum -- *)
+    local sums draft=$WORK/.archive records=--record-size=128K
+    # On some systems, only openssl uses the processor's SHA instructions, and is three times as fast.
+    sums=$(cd "$WORK" && openssl dgst -sha256 -r -- * 2>/dev/null) || sums=$(cd "$WORK" && sha256sum -- *)
     echo "$sums" >"$WORK/SHA256SUMS"
     if [ "$1" = - ]; then
         (cd "$WORK" && tar -c -- *)
         return
     fi
-    (cd "$WORK" && tar -cf "$draft" -- * && sync "$draft") || fail "$1 could not be written"
+    (cd "$WORK" && tar $records -cf "$draft" -- * && sync "$draft") || fail "$1 could not be written"
     dd if="$draft" iflag=nocache count=0 status=none || :
-    (cd "$WORK" && tar --compare -f "$draft" -- * >&2) ||
+    (cd "$WORK" && tar $records --compare -f "$draft" -- * >&2) ||
         fail "verification failed: the archive differs from the data written; check the disk that holds ${WORK%/*}"
-    mv -T "$draft" "$1"
+}
+
+name_archive() { # FILE, or - for standard output
+    [ "$1" != - ] || return 0
+    mv -T "$WORK/.archive" "$1"
     sync "${WORK%/*}"
 }
 

@@ -78,6 +78,13 @@ size_kib() { # PATH...
     { du -Dcsk --apparent-size --exclude '.before-restore*' -- "$@" 2>/dev/null || :; } | tail -n 1 | cut -f 1
 }
 
+# In an inner archive, the headers and padding of a file take up to 2 KiB.
+packed_kib() { # DIRECTORY
+    local files
+    files=$({ du -Dcs --inodes --exclude '.before-restore*' -- "$1" 2>/dev/null || :; } | tail -n 1 | cut -f 1)
+    echo $(($(size_kib "$1") + 2 * files))
+}
+
 has_space() { # PATH KIB
     [ "$(free_kib "$1")" -ge "$2" ]
 }

@@ -57,12 +57,11 @@ history_folders=('./*/status' './*/sent' './*/received' ./.work/submitted ./.wor
 save_drop_briefly() { # UNIT
     local found
     pause_drop "$1" || return
-    save_state_directory "$1" --no-wildcards-match-slash "${history_folders[@]/#/--exclude=}" || return
+    copy_state_directory "$1" --no-wildcards-match-slash "${history_folders[@]/#/--exclude=}" || return
     resume_drop
     mapfile -d '' found < <(find_history_folders "$1")
-    [ ${#found[@]} != 0 ] || return 0
-    pack "$WORK/.history" -C "${STATE[$1]}" --no-unquote "${found[@]}" &&
-        tar -Af "$WORK/$1.tar" "$WORK/.history" && rm "$WORK/.history" && tar -tf "$WORK/$1.tar" >/dev/null
+    [ ${#found[@]} = 0 ] || write_tar -rf "$WORK/$1.tar" -C "${STATE[$1]}" --no-unquote "${found[@]}" || return
+    read_back "$WORK/$1.tar"
 }
 
 find_history_folders() ( # UNIT

@@ -98,27 +98,36 @@ print_dump_as_sql() { # [OPTION...]
 
 # ---- saving ------------------------------------------------------------------------------------------
 
-database_check='' # the process ID of "x400d --check"
+verifiers=() # the processes that verify the database and its dump while the backup continues
 
 # A trial restore would need a second database. Instead the check that follows a restore is run on the live
-# database, while the dump is made and read back. Part of a dump is of no use, so it is not kept.
+# database, and the dump is read back. Part of a dump is of no use, so it is not kept.
 save_postgresql() {
     if ! use_pg_dump; then
         resume_drop
         return 1
     fi
     (exec {REMOVER_PIPE}>&- && quietly x400d -c "$CONFIG" --check) &
-    database_check=$!
+    verifiers+=($!)
     dump_compressed >"$WORK/x400d.backup" && return
-    wait "$database_check"
     rm -f "$WORK/x400d.backup"
     return 1
 }
 
+# The result comes from await_verifiers.
 verify_postgresql() {
-    local status=0
-    use_pg_restore "$WORK/x400d.backup" && print_dump_as_sql >/dev/null || status=$?
-    wait "$database_check" && return $status
+    use_pg_restore "$WORK/x400d.backup" || return
+    (exec {REMOVER_PIPE}>&- && print_dump_as_sql >/dev/null) &
+    verifiers+=($!)
+}
+
+await_verifiers() {
+    local pid status=0
+    for pid in "${verifiers[@]}"; do
+        wait "$pid" || status=$?
+    done
+    verifiers=()
+    return $status
 }
 
 # ---- restoring ---------------------------------------------------------------------------------------

@@ -75,7 +75,7 @@ require_space_to_save() { # COMPANION...
     fi
     needed=$((spare_kib + 2 * ${store_kib:-0}))
     for unit; do
-        needed=$((needed + 2 * $(size_kib "${STATE[$unit]}")))
+        needed=$((needed + 2 * $(packed_kib "${STATE[$unit]}")))
     done
     if [[ -n $SCRATCH && $(device_of "$SCRATCH") == "$(device_of "$WORK")" ]]; then
         needed=$((needed + $(size_kib "${STATE[x400d]}/store.db")))
@@ -124,11 +124,18 @@ check_for_vanished_states() { # TARGET
 }
 
 save_store() {
-    local engine=sqlite check_status=0 exit_damaged=4
+    local engine=sqlite
     [ "${KIND[x400d]}" = store ] || engine=postgresql
     if "save_$engine" && "verify_$engine"; then
         return
-    elif [ -s "$WORK/x400d.backup" ]; then
+    fi
+    await_verifiers || :
+    note_store_problem
+}
+
+note_store_problem() {
+    local check_status=0 exit_damaged=4
+    if [ -s "$WORK/x400d.backup" ]; then
         mark_as_unverified x400d
     else
         discard_part x400d
@@ -268,14 +275,14 @@ prepare_target() { # TARGET
 }
 
 # An incomplete archive of a full backup may hold the only copy of recent mail, so a partial one has another name.
-write_incomplete_archive() {
+keep_incomplete_archive() {
     local file=${SAVED_FILE%-"$NOW".tar}.incomplete
     if [ "$SAVED_FILE" = - ]; then
         file=-
     elif is_partial && [ -s "$file" ] && ! is_partial_archive "$file"; then
         file=${file%.incomplete}.partial.incomplete
     fi
-    write_archive "$file"
+    name_archive "$file"
     fail "$problems. Older backups are kept, and the incomplete one is in $file"
 }
 
@@ -301,8 +308,10 @@ make_backup() { # TARGET
     check_for_vanished_states "$1"
     save_parts "${in_use[@]}"
     is_partial || warn_of_other_hosts "${in_use[@]}"
-    [ -z "$problems" ] || write_incomplete_archive
     write_archive "$SAVED_FILE"
+    await_verifiers || note_store_problem
+    [ -z "$problems" ] || keep_incomplete_archive
+    name_archive "$SAVED_FILE"
 }
 
 save() { # [TARGET [PART...]]

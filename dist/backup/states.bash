@@ -26,10 +26,14 @@ is_set_up() { # UNIT
     fi
 }
 
-save_state_directory() { # UNIT [TAR-OPTION...]
+copy_state_directory() { # UNIT [TAR-OPTION...]
     append_in_state '' "$1" backups.txt <"$WORK/stamp" || return
-    pack "$WORK/$1.tar" -C "${STATE[$1]}" --anchored --exclude './state.db*' --exclude './.before-restore*' \
+    write_tar -cf "$WORK/$1.tar" -C "${STATE[$1]}" --anchored --exclude './state.db*' --exclude './.before-restore*' \
         --exclude ./lost+found --exclude ./.Filesystem_status "${@:2}" .
+}
+
+save_state_directory() { # UNIT
+    copy_state_directory "$1" && read_back "$WORK/$1.tar"
 }
 
 # The copies are made in the order in which mail moves, so that no message slips between them. The

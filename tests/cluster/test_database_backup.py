@@ -71,6 +71,11 @@ def test_a_bad_dump_or_a_damaged_database_does_not_count(database, world, tmp_pa
     cut_short = path_with(tmp_path, 'pg_dump', '$real "$@" | head -c -200')
     assert 'x400d failed verification' in backup(node, 'save', file, status=1, path=cut_short)
     assert not file.exists() and holding(node, 'backup-failed')
+    # This reader fails only after the archive has been written.
+    late = path_with(tmp_path, 'pg_restore', f'''[ "$1" = -f ] || exec $real "$@"
+        until [ -e {tmp_path}/.x400-backup.*/.archive ]; do sleep 0.05; done; exit 1''')
+    assert 'x400d failed verification' in backup(node, 'save', file, status=1, path=late)
+    assert not file.exists()
     assert backup(node, 'save', file) == '' and not holding(node, 'backup-failed')
 
     good = file.read_bytes()

@@ -2,6 +2,7 @@
 """A backup counts only if it can be restored, and has or names every file of the configuration."""
 import os
 import shutil
+import subprocess
 
 import pytest
 
@@ -80,6 +81,15 @@ def test_an_archive_that_the_disk_has_altered_does_not_count(world, tmp_path):
     assert 'cannot write to' in holding(mta, 'backup-failed')[0]
     assert mta.run('health')[1].splitlines()[1].count('The last backup') == 1
     assert not holding(mta, 'store-damaged')
+
+
+@pytest.mark.parametrize('openssl', ['exec $real "$@"', 'echo half; exit 1'], ids=['works', 'fails'])
+def test_the_checksums_cover_every_member_with_or_without_openssl(world, tmp_path, openssl):
+    file, parts = tmp_path / 'site.tar', tmp_path / 'parts'
+    backup(world.single(), 'save', file, path=path_with(tmp_path, 'openssl', openssl))
+    subprocess.run(['tar', f'--one-top-level={parts.name}', '-xf', file], cwd=tmp_path, check=True)
+    checked = subprocess.check_output(['sha256sum', '--strict', '-c', 'SHA256SUMS'], cwd=parts, text=True)
+    assert {*checked.splitlines(), 'SHA256SUMS: OK'} == {f'{part.name}: OK' for part in parts.iterdir()}
 
 
 def test_a_damaged_state_of_any_service_fails_the_backup(crossing, tmp_path):

@@ -69,6 +69,7 @@ def test_the_services_are_restored_without_the_store(mta, drop, tmp_path):
     backup(mta, 'save', file, 'files', 'services')
     with tarfile.open(file) as archive, tarfile.open(fileobj=archive.extractfile('x400drop.tar')) as state:
         assert len(state.getnames()) == len(set(state.getnames()))
+        assert all('mtime' in member.pax_headers for member in state if member.isfile())
     saved = files_in(drop.folders)
     shutil.rmtree(drop.folders)
     (mta.directory / 'drop.yaml').unlink()
@@ -81,10 +82,18 @@ def test_the_services_are_restored_without_the_store(mta, drop, tmp_path):
 
 def test_drop_folders_are_paused_for_their_records_but_not_for_their_history(mta, drop, tmp_path):
     log = tmp_path / 'pauses'
-    watched = path_with(tmp_path, 'tar', f'''case $* in --format*x400drop.tar* | --format*.history*)
+    watched = path_with(tmp_path, 'tar', f'''case $* in */x400drop.tar*)
         flock -sn {drop.folders}/.work true; echo $? >>{log} ;; esac; exec $real "$@"''')
     backup(mta, 'save', tmp_path / 'services.tar', 'services', path=watched)
-    assert log.read_text().split() == ['1', '0']
+    assert log.read_text().split() == ['1', '0', '0']  # the records, the history, and reading both back
+
+
+def test_the_free_space_must_hold_the_headers_of_many_small_files(mta, drop, tmp_path):
+    file, nearly_full = tmp_path / 'services.tar', path_with(tmp_path, 'df', f'echo {260 * 1024}')
+    backup(mta, 'save', file, 'services', path=nearly_full)
+    for number in range(2000):
+        (drop.folders / f'.work/seen/{number}').touch()
+    assert 'MiB of free space' in backup(mta, 'save', file, 'services', status=1, path=nearly_full)
 
 
 def test_a_damaged_state_does_not_replace_a_good_partial_backup(mta, drop, tmp_path):
