@@ -2,8 +2,8 @@
 # "x400-backup copy". PostgreSQL replicates the store to a second site, and this command takes the rest there:
 # a partial backup of the companion services, and the keys that x400d needs before anything is restored.
 #
-# Each run tells x400d by when the next copy must have succeeded. So a single failure raises no alert, and
-# a timer that has stopped does (src/management/attention/watch/backups.c).
+# While the timer is in use, each run tells x400d by when the next copy must have succeeded. So a single
+# failure raises no alert, and a timer that has stopped does (src/management/attention/watch/backups.c).
 # shellcheck disable=SC2034  # Other modules use these variables.
 
 next_copy_file=${RUNTIME_DIRECTORY:-/run/x400-backup}/next-copy # has the uptime at which a copy is due
@@ -30,6 +30,11 @@ alarm_after() { # SECONDS-THAT-THE-COPY-TOOK
     local timer_runs=$((($(rest_after "$1") + timer_s - 1) / timer_s))
     [ "$timer_runs" != 0 ] || timer_runs=1
     echo "$((missed_copies * (timer_runs * timer_s + $1)))s"
+}
+
+# A copy by hand on a site without the timer has no successor that could be overdue.
+is_scheduled() {
+    [ -n "$EVERY" ] || { has_systemd && systemctl -q is-active x400-backup-copy.timer; }
 }
 
 is_copy_due() {
@@ -61,28 +66,38 @@ on_standby() { # SHELL-COMMAND
     fail "the copy to $standby failed: ${output:-ssh exited with status $status}"
 }
 
-# zstd rejects a stream that is cut short or altered, so only a whole file replaces the previous one.
+# zstd rejects a stream that is cut short or altered, so only a whole file replaces the previous one. The other end
+# of a broken connection may still be waiting for data. Its draft is removed, so that it cannot replace this copy.
 send_file() { # FILE PATH-ON-THE-STANDBY
-    local directory=${2%/*} draft=$2.new
-    on_standby "mkdir -p ${directory@Q} && zstd -dcq >${draft@Q} && sync ${draft@Q} &&
+    local directory=${2%/*} draft=$2.new-$NOW-$$
+    on_standby "mkdir -p ${directory@Q} && rm -f ${2@Q}.new-* && zstd -dcq >${draft@Q} && sync ${draft@Q} &&
         mv -T ${draft@Q} ${2@Q} && sync ${directory@Q} || { rm -f ${draft@Q}; exit 1; }" < <(zstd -cq -1 <"$1")
 }
 
-# The node file has the name and the database server of this host.
+# The node file has the name and the database server of this host. The files are extracted beside the live ones
+# and then linked into place, so that a full disk or a power failure cannot leave half a key.
 send_configuration() { # DIRECTORY
-    local archive=$1/other-configuration.tar
-    pack "$WORK/.configuration" -C "$CONFIG_DIR" --anchored --exclude "./${CONFIG##*/}" . ||
+    local archive=$1/other-configuration.tar incoming=$CONFIG_DIR/.x400-backup.incoming
+    pack "$WORK/.configuration" -C "$CONFIG_DIR" --anchored --exclude "./${CONFIG##*/}" \
+        --exclude './unfinished-restore*' --exclude './.x400-backup.*' . ||
         fail "the copy to $standby failed: $CONFIG_DIR cannot be read"
     send_file "$WORK/.configuration" "$archive"
-    on_standby "mkdir -p ${CONFIG_DIR@Q} && tar -C ${CONFIG_DIR@Q} --acls -xpf ${archive@Q} &&
-        sync -f ${CONFIG_DIR@Q} && rm ${archive@Q}" </dev/null
+    on_standby "rm -rf ${incoming@Q} && mkdir -p ${incoming@Q} && tar -C ${incoming@Q} --acls -xpf ${archive@Q} &&
+        sync -f ${incoming@Q} && cp -alfT ${incoming@Q} ${CONFIG_DIR@Q} && rm -r ${incoming@Q} ${archive@Q} &&
+        sync -f ${CONFIG_DIR@Q}" </dev/null
 }
 
 # ---- the command -------------------------------------------------------------------------------------
 
 finish_copy() { # EXIT-STATUS
     finish_save "$1"
-    [[ $1 == 0 || -n $FULL ]] || report_failure "$1" --copy-alarm "$(alarm_after 0)"
+    if [[ $1 != 0 && -z $FULL ]] && is_scheduled; then
+        report_failure "$1" --copy-alarm "$(alarm_after 0)"
+    fi
+}
+
+require_no_restore() {
+    [ ! -e "$CONFIG_DIR/unfinished-restore" ] || fail "the copy to $standby failed: a restore is unfinished"
 }
 
 copy_full_backup() { # DIRECTORY
@@ -101,15 +116,16 @@ copy_services() { # DIRECTORY
     exec {lock}<"$CONFIG_DIR"
     flock "$lock"
     began=$(uptime_s)
-    [ ! -e "$CONFIG_DIR/unfinished-restore" ] || fail "the copy to $standby failed: a restore is unfinished"
+    require_no_restore
     on_standby true </dev/null
     mkdir -p "$1" || fail "the copy to $standby failed: cannot create $1"
     make_backup "$1/services.tar"
+    require_no_restore
     send_file "$1/services.tar" "$1/other-services.tar"
     send_configuration "$1"
     took=$(($(uptime_s) - began))
     plan_next_copy "$took"
-    ctl backup - --copy-alarm "$(alarm_after "$took")" ||
+    ! is_scheduled || ctl backup - --copy-alarm "$(alarm_after "$took")" ||
         warn 'the copy has succeeded, but could not be reported to x400d'
     echo "Copied to $standby in $took s: $(paste -sd ' ' "$WORK/partial")"
 }
@@ -117,13 +133,13 @@ copy_services() { # DIRECTORY
 copy() { # HOST [DIRECTORY]
     local directory
     standby=$1 directory=$(realpath -sm -- "${2:-$BACKUP_DIRECTORY}")
-    [[ $standby == [!-]* ]] || fail 'no standby host is specified; for the timer, set OTHER in /etc/default/x400-site'
     is_copy_due || return 0
     [ -n "$FULL" ] || NAMED_PARTS=(files services)
     take_inventory
     has_mta || fail "nothing was copied: $CONFIG does not exist"
     trap 'finish_copy $?' EXIT
     trap 'fail "x400-backup was terminated"' TERM
+    [[ $standby == [!-]* ]] || fail 'no standby host is specified; for the timer, set OTHER in /etc/default/x400-site'
     command -v zstd >/dev/null || fail "the copy to $standby failed: zstd is not installed"
     if [ -n "$FULL" ]; then
         copy_full_backup "$directory"

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Backups of chosen parts, and their copy to a standby host. tests/complete_site runs the timer."""
+import concurrent.futures
+import os
 import pathlib
 import shutil
 import subprocess
@@ -114,13 +116,16 @@ class Standby:
         path_with(directory, 'systemctl', f'test -e {directory}/active')
         self.set_line('cat')
 
-    def set_line(self, program):
+    def set_line(self, program, **wrapped_tools):
         self.path = path_with(self.directory, 'ssh', f'''for command; do :; done
             command=$(echo "$command" | sed 's,{self.directory},{self.root},g')
             {program} | PATH={self.directory}/wrapped-systemctl:$PATH sh -c "$command"''')
+        for tool, script in wrapped_tools.items():
+            path_with(self.directory, tool, script)
+            self.path = f'{self.directory}/wrapped-{tool}:{self.path}'
 
-    def copy(self, *options, status=0):
-        return backup(self.mta, 'copy', *options, 'ex2', self.directory / 'backups', status=status,
+    def copy(self, *options, host='ex2', status=0):
+        return backup(self.mta, 'copy', *options, host, self.directory / 'backups', status=status,
                       path=self.path, prefix=['env', f'RUNTIME_DIRECTORY={self.directory}/run'])
 
 
@@ -148,16 +153,84 @@ def test_only_a_whole_copy_replaces_the_previous_one(mta, drop, standby, tmp_pat
     assert not holding(mta, 'standby-copy') and not holding(mta, 'backup-failed')
 
 
+@pytest.mark.parametrize('rest', ['cat', 'head -c 1000'], ids=['completed', 'cut'])
+def test_a_transfer_that_has_hung_leaves_a_later_copy_alone(mta, standby, tmp_path, rest):
+    """The standby's end of a broken connection may live on for hours."""
+    def copy(fill, status=0):
+        (tmp_path / 'backups/site-20200101T000000Z.tar').write_bytes(fill)
+        standby.copy('--full', status=status)
+
+    (tmp_path / 'backups').mkdir()
+    line, newer = tmp_path / 'line', os.urandom(500_000)
+    os.mkfifo(line)
+    standby.set_line(f'{{ head -c 1000; cat {line}; {rest}; }}')
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        hung = pool.submit(copy, os.urandom(500_000), status=1)
+        with open(line, 'w'):
+            wait_for(lambda: list(standby.backups.glob('*.new*')), 'the first transfer begins')
+            (tmp_path / 'wrapped-ssh/ssh').unlink()  # It is still running.
+            (tmp_path / 'backups/site-20200101T000000Z.tar').unlink()
+            standby.set_line('cat')
+            copy(newer)
+        hung.result()
+    assert [file.read_bytes() == newer for file in standby.backups.iterdir()] == [True]
+
+
+def test_a_full_disk_leaves_the_keys_of_the_standby_whole(mta, standby, tmp_path):
+    key = mta.directory / 'keys/key.pem'
+    key_there = standby.root / key.relative_to(tmp_path)
+    key.parent.mkdir(0o750)
+    key.write_text('old')
+    standby.copy()
+    names = set(key_there.parents[1].iterdir())
+    key.write_text('new')
+    key.chmod(0o640)
+    standby.set_line('cat', tar='case $* in *-xpf*) trap "" XFSZ; ulimit -f 0 ;; esac; exec $real "$@"')
+    standby.copy(status=1)
+    assert key_there.read_text() == 'old'
+    standby.set_line('cat')
+    standby.copy()
+    assert key_there.read_text() == 'new' and set(key_there.parents[1].iterdir()) == names
+    for here, there in zip([key, *key.parents[:2]], [key_there, *key_there.parents[:2]]):
+        assert here.stat().st_mode == there.stat().st_mode
+
+
+def test_a_restore_that_begins_during_a_copy_does_not_reach_the_standby(mta, standby):
+    """Its marker would keep x400d from starting at a takeover."""
+    marker = mta.directory / 'unfinished-restore'
+    standby.set_line(f'{{ touch {marker}; cat; }}')
+    assert 'a restore is unfinished' in standby.copy(status=1) and not standby.backups.exists()
+    marker.unlink()
+    standby.set_line(f'{{ case $command in *zstd*) touch {marker} ;; esac; cat; }}')
+    standby.copy()
+    assert marker.exists() and not list(standby.root.rglob(marker.name))
+
+
+def test_only_the_timer_starts_the_monitoring(mta, standby, tmp_path):
+    def reports():
+        return log.read_text().count('--copy-alarm')
+
+    log = tmp_path / 'reports'
+    log.touch()
+    standby.set_line('cat', x400ctl=f'echo "$@" >>{log}; exec $real "$@"')
+    standby.copy()
+    (tmp_path / 'active').touch()
+    standby.copy(status=1)
+    assert reports() == 0
+    standby.copy('--every', '5', host='', status=1)
+    assert reports() == 1 and 'set OTHER' in log.read_text()
+
+
 def test_a_copy_that_keeps_failing_has_its_own_alert(mta, standby, tmp_path):
     mta.ctl('backup', '-', '--copy-alarm', '1')
     (tmp_path / 'active').touch()
-    standby.copy(status=1)
+    standby.copy('--every', '5', status=1)
     [alert] = wait_for(lambda: holding(mta, 'standby-copy'), 'the alert')
     assert 'it is not a standby' in alert
     backup(mta, 'save', f'{tmp_path}/backups/')
     assert holding(mta.restart(), 'standby-copy') == [alert]
     (tmp_path / 'active').unlink()
-    standby.copy()
+    standby.copy('--every', '5')
     assert not holding(mta, 'standby-copy')
 
 
