@@ -3,6 +3,7 @@
 reason, and one more when mail passes again. Typos and spam send none."""
 import contextlib
 import csv
+import datetime
 import json
 
 import pytest
@@ -233,6 +234,27 @@ def test_typos_are_no_missing_route(s):
         send('S=x; P=HABIT; A= ; C=JP')
         s.wait(DAY)
     assert not missing_routes(s.mta) and not s.hook.taken
+
+
+def test_the_figures_are_dated_because_later_deliveries_do_not_change_them(s):
+    def figures():
+        [alert] = bounce_alerts(s.mta)
+        counts, _, rest = alert['text'].partition(' deliveries failed, as of ')
+        return counts, datetime.datetime.strptime(rest.partition('.')[0], '%Y-%m-%dT%H:%M:%S%z').timestamp()
+
+    before = int(s.calendar.now())
+    with s.bouncing(UNKNOWN_ADDRESS):
+        for _ in range(5):
+            s.outbound()
+    counts, counted = figures()
+    assert counts == '5 of the last 5' and before <= counted <= s.calendar.now()
+    s.wait(MINUTE)
+    s.outbound()
+    assert figures() == (counts, counted)
+    with s.bouncing(UNKNOWN_ADDRESS):
+        s.outbound()
+    counts, recounted = figures()
+    assert counts == '6 of the last 7' and recounted >= counted + MINUTE
 
 
 def test_the_most_common_reason_and_the_statistics(same_day, s):

@@ -3,6 +3,7 @@
 #include "management/attention/watch/bounce_history.h"
 
 #include "base/json.h"
+#include "base/json_time.h"
 #include "base/units.h"
 #include "mts/report.h"
 #include "ua/failure_cause.h"
@@ -189,6 +190,8 @@ static const struct bounce_cause *most_common_cause(const struct bounce_history 
     return best;
 }
 
+/* The text is stored with the alert, and is still shown after later deliveries have succeeded. It
+ * therefore says when the figures applied. */
 void bounce_history_describe(const struct bounce_history *h, const struct bounce_totals *recent,
                              struct buf *out)
 {
@@ -197,8 +200,9 @@ void bounce_history_describe(const struct bounce_history *h, const struct bounce
         cause->diagnostic == MTS_NO_DIAGNOSTIC ? NULL : mts_diagnostic_text(cause->diagnostic);
     json_t *words = ua_failure_cause(mts_reason_text(cause->reason), diagnostic, cause->detail);
 
-    buf_printf(out, "%" PRId64 " of the last %" PRId64 " deliveries failed. Most common reason: %s",
-               recent->bounced, recent->recipients, x4_json_text_or(words, "text", "unknown"));
+    buf_printf(out, "%" PRId64 " of the last %" PRId64 " deliveries failed, as of %s",
+               recent->bounced, recent->recipients, utc_text(h->bounced_ms).text);
+    buf_printf(out, ". Most common reason: %s", x4_json_text_or(words, "text", "unknown"));
     if (*cause->detail)
         buf_printf(out, " (%s)", cause->detail);
     if (!h->is_mailbox)
