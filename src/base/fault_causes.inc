@@ -97,8 +97,8 @@ CAUSE(SOURCE, "source", EFFECT_MAY_CLEAR, "has a failing source",
 /* The most important is first, and warnings are last. Only x400drop's log has file names. */
 CAUSE(NO_MAILBOX, "mailbox-inaccessible", EFFECT_STOPS_MAIL, "cannot access the mailbox", NULL,
       SHOW_LOG, NULL, FAULT_UNDIRECTED)
-CAUSE(DISPLACED, "folders-replaced", EFFECT_STOPS_MAIL, "have been replaced", NULL, SHOW_LOG, NULL,
-      FAULT_UNDIRECTED)
+CAUSE(DISPLACED, "folders-replaced", EFFECT_STOPS_MAIL, "have been replaced or removed", NULL,
+      SHOW_LOG, NULL, FAULT_UNDIRECTED)
 CAUSE(FOLDERS_FULL, "folders-full", EFFECT_STOPS_MAIL, "are stopped by a full or read-only disk",
       "Check the file system and its quotas", SHOW_LOG, NULL, FAULT_UNDIRECTED)
 CAUSE(MAILBOX_STORE, "mailbox-store-full", EFFECT_STOPS_MAIL, "are stopped by the store of x400d",
@@ -122,6 +122,8 @@ CAUSE(READING, "reading-fails", EFFECT_STOPS_MAIL, "cannot read the mailbox", NU
       FAULT_OUTBOUND)
 CAUSE(MAILBOX_BUSY, "mailbox-unavailable", EFFECT_MAY_CLEAR, "are waiting for the mailbox", NULL,
       SHOW_LOG, NULL, FAULT_UNDIRECTED)
+CAUSE(RECORDS_LOST, "records-lost", EFFECT_NEEDS_REVIEW, "have lost their records", NULL, SHOW_LOG,
+      NULL, FAULT_UNDIRECTED)
 CAUSE(NEEDS_RESTART, "restart-needed", EFFECT_NEEDS_REVIEW, "use outdated settings", NULL,
       "systemctl restart ", NULL, FAULT_UNDIRECTED)
 CAUSE(CLOCK_JUMP, "clock-jump", EFFECT_NEEDS_REVIEW, "may have the wrong time", NULL, "timedatectl",

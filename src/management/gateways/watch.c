@@ -305,9 +305,12 @@ static bool accept_agent_report(struct gateways *all, const struct conf_object *
     if (is_free)
         observations_update(all, HEARD_AGENTS, folders, json_deep_copy(report), NULL);
     else
-        admin_reply_error(reply, X4_EEXIST,
-                          "mailbox %s is already served by another x400drop with different folders",
-                          conf_dn_leaf(mailbox->dn));
+        admin_reply_error(
+            reply, X4_EEXIST,
+            "mailbox %s is already served by another x400drop with different folders; "
+            "if those folders or their records are gone, the mailbox becomes available "
+            "when their next status report is overdue",
+            conf_dn_leaf(mailbox->dn));
     json_decref(current);
     return is_free;
 }

@@ -9,13 +9,14 @@ import pytest
 
 from harness.api import Api
 from harness.disk import MIB, Disk
-from harness.drop import ORDER, Drop, RemoteDrop
+from harness.drop import ORDER, SAFE, Drop, RemoteDrop, edifact
 from harness.mta import wait_for
 from harness.notified import Webhook, notify_by
 from upgrade.clock import Calendar
 
 HOUR, DAY = 3600, 86400
 SATURDAY = 5
+HELD = 20830
 
 
 @pytest.fixture
@@ -38,6 +39,45 @@ def plant(drop, path):
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_bytes(ORDER)
     return path
+
+
+@pytest.mark.parametrize('is_running', [False, True])
+def test_deleted_records_are_reported_and_release_no_repeat(mta, is_running):
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, **SAFE)
+    for name in 'ab':
+        drop.put('p', name, edifact(1))
+    with drop:
+        drop.wait_event(HELD)
+        wait_for(lambda: drop.states('p') == ['delivered'] and not mta.entries('ann'), 'the report')
+        wait_for(lambda: drop.run('status')[0] == 0 and not alerts(mta), 'new folders have lost nothing')
+        if not is_running:
+            drop.stop()
+        (drop.folders / '.work').rename(drop.directory / 'deleted')
+        if is_running:
+            alert = wait_for(lambda: alerts(mta).get('folders-stopped:folders-replaced'), 'the alert')
+            assert 'removed' in alert['headline'] and 'without its records' in alert['text']
+        status, said = drop.run('status')
+        assert status == 2 and '.work are missing' in said
+    with drop:
+        alert = wait_for(lambda: alerts(mta).get('folders:records-lost'), 'the alert')
+    marker = drop.folders / '.work/records-lost'
+    assert f'delete {marker}' in alert['text']
+    drop.put('p', 'new', edifact(2))
+    assert drop.once().names('p/out') == ['b'] and 'folders:records-lost' in alerts(mta)
+    assert 'may have been sent before' in drop.events(HELD)[-1]['fields']['detail']
+    marker.unlink()
+    assert drop.once().names('p/out') == ['b'] and not alerts(mta)
+    assert len(mta.wait_messages('bob', 2)) == 2
+    (drop.folders / 'p/out/b').rename(drop.folders / 'p/out/b.resend')
+    assert not drop.once().names('p/out') and len(mta.wait_messages('bob', 3)) == 3
+
+
+def test_deleted_records_are_reported_while_the_mailbox_is_still_reserved(mta):
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}).once()
+    (drop.folders / '.work').rename(drop.directory / 'deleted')
+    assert drop.run('--once')[0] == 1
+    status, said = drop.run('status')
+    assert status == 2 and 'becomes available when' in said and 'records in .work were missing' in said
 
 
 def test_each_fault_is_notified_and_resolved_beside_an_acknowledged_one(mta):

@@ -34,6 +34,9 @@ enum {
     DROP_REPORT_EVERY_MS = 30 * SECOND_MS, /* the interval of the status reports to x400d */
 };
 
+/* The pseudo partner whose folder receives mail from senders who are not partners. */
+#define UNKNOWN_PARTNER "unknown"
+
 struct partner {
     const char *name; /* also the name of its folder */
     struct conf_object settings;

@@ -19,6 +19,10 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#define IDENTITY WORK "/identity"
+/* An empty file whose modification time says when the loss of the earlier records was detected. */
+#define RECORDS_LOST WORK "/records-lost"
+
 static bool should_visit(const char *name, bool with_hidden)
 {
     if (with_hidden)
@@ -150,12 +154,49 @@ static int lock(struct drop *d)
                      conf_str(&d->settings, "folders"));
 }
 
+/* folders_open() creates unknown/in after the identity. Nobody else has a reason to create it. */
+bool folders_lack_records(struct drop *d)
+{
+    struct stat about;
+
+    return file_exists(d->context, path_of(UNKNOWN_PARTNER "/in")) &&
+           file_stat(d->context, path_of(IDENTITY), &about) == X4_ENOTFOUND;
+}
+
+int64_t folders_records_lost_ms(struct drop *d)
+{
+    struct stat about;
+
+    if (file_stat(d->context, path_of(RECORDS_LOST), &about))
+        return 0;
+    return (int64_t)about.st_mtim.tv_sec * SECOND_MS + about.st_mtim.tv_nsec / 1000000;
+}
+
+void folders_check_records(struct drop *d)
+{
+    const int64_t lost_ms = folders_records_lost_ms(d);
+
+    if (lost_ms)
+        drop_fail(d, X4_EDAMAGED,
+                  "the records in " WORK " were missing at %s, so files in transit may be lost, "
+                  "and earlier files are not recognized if they are repeated; check the files "
+                  "that are held, waiting or sent, and then delete %s/" RECORDS_LOST,
+                  utc_text(lost_ms).text, conf_str(&d->settings, "folders"));
+    fault_set(d, FAULT_RECORDS_LOST, "", lost_ms != 0);
+}
+
+/* A loss is recorded first, because the new identity hides it. */
 static int load_identity(struct drop *d)
 {
-    const struct path path = {WORK "/identity"};
+    const struct path path = {IDENTITY};
     json_t *identity;
-    int error = file_load_json(d->context, path, &identity);
+    int error = X4_OK;
 
+    if (folders_lack_records(d))
+        error = file_save(d->context, path_of(RECORDS_LOST), &(struct ipm_source){.len = 0});
+    if (error)
+        return error;
+    error = file_load_json(d->context, path, &identity);
     if (error == X4_ENOTFOUND) {
         identity = json_pack("{s:s, s:b}", "id", new_id().text, "records-first-listing", true);
         error = file_save_json(d->context, path, identity);
@@ -270,12 +311,13 @@ int folders_check_in_place(struct drop *d)
 {
     for (size_t i = 0; i < DROP_WATCHES; i++) {
         const enum path_state state = path_watch_check(d->watches[i]);
+        const bool lacks_state_folder = i > 0 && state == PATH_MISSING;
 
         if (state == PATH_IN_PLACE)
             continue;
-        drop_fail(d, X4_EIO,
-                  "%s %s; restore the original, or restart x400drop to use the new folder",
-                  path_watch_path(d->watches[i]), path_state_text(state));
+        drop_fail(d, X4_EIO, "%s %s; restore the original, or restart x400drop to %s",
+                  path_watch_path(d->watches[i]), path_state_text(state),
+                  lacks_state_folder ? "continue without its records" : "use the new folder");
         fault_set(d, FAULT_DISPLACED, "", true);
         return X4_EIO;
     }
@@ -310,7 +352,9 @@ int folders_open(struct drop *d)
     if (d->work < 0)
         return d->work;
     error = lock(d);
+    if (!error)
+        error = load_identity(d);
     for (size_t i = 0; !error && i < d->partner_count; i++)
         error = folders_make_for(d, d->partners[i].name, d->partners[i].address_count > 0);
-    return error ? error : load_identity(d);
+    return error;
 }

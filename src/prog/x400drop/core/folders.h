@@ -21,6 +21,13 @@ void folders_check_space(struct drop *d);
 /* Opens the top folder, locks it against a second x400drop, and creates any missing folders. */
 int folders_open(struct drop *d);
 void folders_close(struct drop *d);
+/* Returns true if x400drop has used these folders before, but its records in WORK are gone.
+ * folders_open() then starts new records, and leaves a marker file that the operator deletes. */
+bool folders_lack_records(struct drop *d);
+/* Returns when that marker was created, by the clock of the file system, or 0 if there is none. */
+int64_t folders_records_lost_ms(struct drop *d);
+/* Raises a warning while that marker exists. */
+void folders_check_records(struct drop *d);
 /* Fails, and raises a fault, while the top folder or one of our state folders has been replaced or
  * unmounted. We must not switch to the replacement: a new folder lacks the records of what was
  * sent, and a copy has outdated records. The partners' folders are looked up at each use, so they

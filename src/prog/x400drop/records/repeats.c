@@ -139,6 +139,19 @@ static struct path describe_repeats(const struct repeats *found, const struct fi
     return path_of("%s%s; delete the file%s", found->first.text, doubt, condition);
 }
 
+/* The notes were lost with the other records, so any file that was in "out" by then may have been
+ * held. Returns an empty text for a later file. */
+static struct path describe_loss(struct drop *d, const struct candidate *file)
+{
+    const int64_t lost_ms = folders_records_lost_ms(d);
+
+    if (!lost_ms || file_changed_ms(&file->about) > lost_ms)
+        return (struct path){""};
+    return path_of("the file may have been sent before, because the records in " WORK " were "
+                   "missing at %s; delete the file if the partner has it",
+                   utc_text(lost_ms).text);
+}
+
 int repeats_check(struct drop *d, const struct partner *partner, const char *name,
                   const struct file_scan *scan)
 {
@@ -157,14 +170,17 @@ int repeats_check(struct drop *d, const struct partner *partner, const char *nam
         error = find_repeats(d, conf_item(&partner->settings, "addresses", 0), scan, &file, &found);
     if (error)
         return error;
-    if (found.known && !found.repeated) /* The originals have failed, so any note is outdated. */
+    text = found.repeated ? describe_repeats(&found, scan) : describe_loss(d, &file);
+    if (found.known && !*text.text) /* The originals have failed, so any note is outdated. */
         return X4_OK;
     file_load_json(d->context, note_path(&file.about), &note);
-    text = found.repeated ? describe_repeats(&found, scan) : path_of("%s", member(note, "text"));
+    if (!*text.text)
+        text = path_of("%s", member(note, "text"));
     if (strcmp(text.text, member(note, "text")) != 0) {
         x4_json_replace(&note, json_pack("{s:o*, s:s}", "file", json_string(file.path.text), "text",
                                          text.text));
         /* The file is held even if this fails. */
+        folder_make(d->context, path_of(REPEATS), 0700);
         file_save_json(d->context, note_path(&file.about), note);
     }
     json_decref(note);

@@ -207,6 +207,11 @@ static int read_health(struct drop *d, json_t **health)
 
     if (folders_open_top(d))
         return UNKNOWN;
+    if (folders_lack_records(d))
+        return drop_fail(d, CRITICAL,
+                         "the records in %s/" WORK " are missing; restore the folders, or restart "
+                         "x400drop to continue without the records",
+                         conf_str(&d->settings, "folders"));
     error = file_load_json(d->context, path_of(HEALTH), health);
     if (error == X4_ENOTFOUND && is_disk_full(d))
         return drop_fail(d, CRITICAL, "the disk that holds %s is full",

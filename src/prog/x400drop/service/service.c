@@ -148,6 +148,7 @@ static void do_round(struct drop *d, struct schedule *s)
     if (s->is_paused)
         return;
     folders_check_space(d);
+    folders_check_records(d);
     outgoing_withdraw_requested(d);
     incoming_collect(d);
     if (client->is_online)

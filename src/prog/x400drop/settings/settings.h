@@ -4,9 +4,6 @@
 
 #include "prog/x400drop/core/core.h"
 
-/* The pseudo partner whose folder receives mail from senders who are not partners. */
-#define UNKNOWN_PARTNER "unknown"
-
 /* Prints any errors in the file. Call settings_free() afterwards, also after an error. */
 int settings_read(struct drop *d, const char *file);
 /* Like settings_read(), but parses this text instead of the file's contents. */
