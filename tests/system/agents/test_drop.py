@@ -285,7 +285,7 @@ def test_names_from_outside_stay_in_the_folder(mta, drop, tmp_path):
         assert re.fullmatch(rf'\d{{8}}T\d{{6}}Z-\d+-00[23]-{expected}', file)
     records = 'seen', 'received'
     left = [p.name for p in drop.folders.rglob('*') if p.is_file() and p.parent.name not in records]
-    assert sorted(left) == ['.health', 'clock', 'identity', 'lock', 'mailbox']
+    assert sorted(left) == ['.health', 'clock', 'end-of-run', 'identity', 'lock', 'mailbox']
 
 
 def test_a_folder_that_is_a_link_holds_up_only_its_own_mail(mta, drop, tmp_path):
