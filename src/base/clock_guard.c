@@ -61,9 +61,13 @@ static void note_correction(struct clock_guard *g, int64_t from_ms, int64_t dist
 /* A jump that is much smaller than the error, such as a night's downtime, corrects nothing. */
 static void note_forward_jump(struct clock_guard *g, int64_t from_ms, int64_t distance_ms)
 {
-    if (g->behind_ms == 0)
-        g->ahead_ms = distance_ms;
-    else if (distance_ms >= g->behind_ms / 2)
+    /* If the clock goes from behind to ahead, the excess is its new error. */
+    const int64_t excess_ms = distance_ms - g->behind_ms;
+    const bool overshoots = clock_guard_is_waiting(g) && excess_ms > CLOCK_LARGE_JUMP_MS;
+
+    if (g->behind_ms == 0 || overshoots)
+        g->ahead_ms = excess_ms;
+    if (g->behind_ms > 0 && distance_ms >= g->behind_ms / 2)
         note_correction(g, from_ms, distance_ms);
 }
 

@@ -197,6 +197,20 @@ static void a_clock_may_go_from_far_ahead_to_behind(void **state)
     assert_kept_for_its_period(written_ms);
 }
 
+static void a_clock_may_go_from_behind_to_far_ahead_and_back(void **state)
+{
+    int64_t written_ms;
+
+    (void)state;
+    jump(-YEAR);
+    written_ms = now.wall_ms;
+    jump(11 * YEAR);
+    jump(-11 * YEAR);
+    jump(YEAR);
+    run(HOURS(2));
+    assert_kept_for_its_period(written_ms);
+}
+
 static void an_old_error_still_protects_records_after_a_new_one(void **state)
 {
     const int64_t written_ms = START - 10 * YEAR;
@@ -278,6 +292,7 @@ int main(void)
         cmocka_unit_test_setup(a_timer_with_long_pauses_still_expires_things, start),
         cmocka_unit_test_setup(a_clock_may_fall_behind_repeatedly, start),
         cmocka_unit_test_setup(a_clock_may_go_from_far_ahead_to_behind, start),
+        cmocka_unit_test_setup(a_clock_may_go_from_behind_to_far_ahead_and_back, start),
         cmocka_unit_test_setup(an_old_error_still_protects_records_after_a_new_one, start),
         cmocka_unit_test_setup(a_correction_may_take_several_steps, start),
         cmocka_unit_test_setup(pauses_between_timer_runs_count_as_running_time, start),
