@@ -9,6 +9,7 @@
  * lanes, only the lanes that have stalled are diverted. */
 #include "connector/x400/x400.h"
 
+#include "mta/core/clock.h"
 #include "mta/requeue/diversion.h"
 #include "mta/spool/row_fetch.h"
 
@@ -109,7 +110,7 @@ static void divert(struct x400_connector *c, int64_t id)
 
     if (!item || !mta_item_is_cached(item) || !mta_distress_has_alternate(mta, item))
         return;
-    c->base.queue->alternate.stuck_ms = x400_wall(c->x);
+    c->base.queue->alternate.stuck_ms = mta_retry_time(c->x->mta, 0);
     cancel_transfer(c, item);
     /* The end of the transfer may already have rerouted the item. */
     item = mta_find_item(mta, id);

@@ -76,6 +76,11 @@ const struct clock_guard *mta_clock(const struct mta *mta)
     return guard;
 }
 
+int64_t mta_retry_time(const struct mta *mta, int64_t delay_ms)
+{
+    return mta_clock(mta)->last.wall_ms + delay_ms;
+}
+
 bool mta_clock_is_agreed(const struct mta *mta)
 {
     if (!mta->node.ops->shares_queues)

@@ -45,5 +45,8 @@ bool mta_clocks_match(int64_t a_ms, int64_t b_ms);
 bool mta_clock_is_agreed(const struct mta *mta);
 /* Returns the wall-clock time of the last large jump, or of the start if there has been none. */
 int64_t mta_clock_steady_since(const struct mta *mta);
+/* Returns the wall-clock time after the delay. It uses a reading of the guard, which thus notices
+ * even a brief error of the clock, so that the retry is scheduled anew after the correction. */
+int64_t mta_retry_time(const struct mta *mta, int64_t delay_ms);
 /* Returns true if the time is so far in the future that the clock must have gone back since. */
 bool mta_clock_is_far_ahead(const struct mta *mta, int64_t wall_ms);

@@ -6,6 +6,7 @@
 #include "mta/requeue/diversion.h"
 
 #include "conf/directory/index/aftn.h"
+#include "mta/core/clock.h"
 #include "mta/requeue/batch.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"
@@ -90,7 +91,7 @@ static void fail_back(struct mta *mta, struct mta_queue *back)
         if (q != back && is_working_and_ordered(mta, q))
             begin_full_scan(mta, q, true);
     }
-    back->alternate.back_ms = mta_wall(mta);
+    back->alternate.back_ms = mta_retry_time(mta, 0);
     back->alternate.chosen_at = mta_now(mta);
 }
 

@@ -5,6 +5,7 @@
  * once more after a later restart, when the peer no longer remembers it. */
 
 #include "base/units.h"
+#include "mta/core/clock.h"
 #include "mta/send/send.h"
 #include "mta/work/work.h"
 #include "store/database.h"
@@ -38,9 +39,8 @@ static void committed(void *ctx, int result)
         mta_log_write_failure(mta, result);
         /* The queue cannot move to another node until the deletion is done. So it is retried soon,
          * unless each further failure would be logged. */
-        mta->send->retry_deletes_at =
-            mta_wall(mta) +
-            (store_reports_as_condition(mta->store, result) ? SECOND_MS : MTA_REPAIR_MS);
+        mta->send->retry_deletes_at = mta_retry_time(
+            mta, store_reports_as_condition(mta->store, result) ? SECOND_MS : MTA_REPAIR_MS);
         mta_housekeeping_by(mta, mta->send->retry_deletes_at);
     }
     list_push_back(&mta->send->unfinished_deletes, &g->link);

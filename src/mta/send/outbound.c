@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "mta/convert/content.h"
 #include "mta/convert/extension_encoding.h"
+#include "mta/core/clock.h"
 #include "mta/requeue/diversion.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/routing/internet_mail.h"
@@ -235,7 +236,7 @@ static bool waits_for_evidence(struct mta_out **out)
 
     if ((*out)->risk != MTA_RISKS_DISCARD || !item->queue->profile.has_sent_explicit)
         return false;
-    item->next_ms = mta_wall(mta) + MINUTE_MS / 2;
+    item->next_ms = mta_retry_time(mta, MINUTE_MS / 2);
     mta_queue_move(item, MTA_PLACE_WAITING);
     if (item->failures < MTA_FAILURES_TO_TELL)
         save_item(mta, item, MTA_MAY_BE_PP);
@@ -517,7 +518,7 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
         mta_suspects_note_break(mta, item);
     if ((seeks_route || is_link_at_fault) && mta_item_reroute_refused(mta, item, f))
         return;
-    item->next_ms = mta_wall(mta) + (early_ms ? early_ms : usual_ms);
+    item->next_ms = mta_retry_time(mta, early_ms ? early_ms : usual_ms);
     mta_queue_move(item, MTA_PLACE_WAITING);
     save_item(mta, item, f->text);
     mta_housekeeping_by(mta, item->next_ms);

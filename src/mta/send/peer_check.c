@@ -7,6 +7,7 @@
 
 #include "mta/convert/content.h"
 #include "mta/convert/rules.h"
+#include "mta/core/clock.h"
 #include "mta/decide/decide.h"
 #include "mta/dedup/dedup.h"
 #include "mta/requeue/item_decision.h"
@@ -159,7 +160,7 @@ static int wait_in_doubt(struct mta_work *w, const bool *rejected)
     if (!item)
         return X4_ENOMEM;
     item->waits = (uint8_t)(w->replaced->waits + 1);
-    item->next_ms = mta_wall(w->mta) + MTA_DOUBT_MS / DOUBT_WAITS;
+    item->next_ms = mta_retry_time(w->mta, MTA_DOUBT_MS / DOUBT_WAITS);
     mta_enqueue_put_item(w, item, octets,
                          "the message cannot be resent, and the peer may already have received it");
     MTA_WORK_EVENT(w, EVENT_WAITS_IN_DOUBT, EV_STR("mts-id", w->mts_id),

@@ -11,6 +11,7 @@
  */
 #include "mta/send/suspect_items.h"
 
+#include "mta/core/clock.h"
 #include "mta/queue/lanes.h"
 #include "mta/requeue/diversion.h"
 
@@ -99,7 +100,7 @@ void mta_suspects_step_aside(struct mta *mta, const struct mta_item *item)
     if (item->queue->lanes)
         return;
     while ((first = mta_queue_first(item->queue, MTA_RANK_NON_URGENT))->rank < item->rank) {
-        first->next_ms = mta_wall(mta) + ASIDE_MS;
+        first->next_ms = mta_retry_time(mta, ASIDE_MS);
         mta_queue_move(first, MTA_PLACE_WAITING);
         mta_housekeeping_by(mta, first->next_ms);
     }

@@ -74,7 +74,7 @@ void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queu
 
 void mta_item_retry_later(struct mta *mta, struct mta_item *item)
 {
-    const int64_t later = mta_wall(mta) + MTA_REPAIR_MS;
+    const int64_t later = mta_retry_time(mta, MTA_REPAIR_MS);
     const bool awaits_deferred_time =
         item->queue == mta->deferred && item->taken_from == MTA_PLACE_WAITING;
 
