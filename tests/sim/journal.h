@@ -23,6 +23,7 @@ enum sim_seen {
     SIM_CONVERTED,       /* for the peer; logged when the peer has confirmed it */
     SIM_DUPLICATE,       /* dropped as one */
     SIM_SERVED,          /* the recipient: delivered to, or a probe answered */
+    SIM_SPARED,          /* the recipient, who already had the letter, but may get a report now */
     SIM_EXPANDED,        /* the list that has the address */
     SIM_GIVEN_UP,        /* the recipient, with reason and diagnostic */
     SIM_TAKEN_UP,        /* the recipient, who had been given up, for a copy that came later */

@@ -276,7 +276,7 @@ static bool is_outcome(const struct case_ *c, const struct sim_note *n, int memb
         return false;
     if (sim_list_of(c->world->plan, member) && n->seen == SIM_REPORTED)
         return n->node == member / 100;
-    return (n->seen == SIM_SERVED || n->seen == SIM_GIVEN_UP) &&
+    return (n->seen == SIM_SERVED || n->seen == SIM_SPARED || n->seen == SIM_GIVEN_UP) &&
            sim_absent_member(c->world->plan, n->address) == member;
 }
 

@@ -355,15 +355,18 @@ static bool points_elsewhere(const struct case_ *c, const struct result *result,
            was_addressed_here(c, result->address);
 }
 
-/* A report can arrive twice: on its way to a list, and again with that list's mark. */
+/* Only a member's report goes to a recipient, who is the list or its owner. A report can arrive
+ * twice: on its way to a list, and again with that list's mark. */
 static bool is_known_to_be_about_member(const struct case_ *c, uint64_t report)
 {
+    const int64_t originator = c->node->number * 100 + sim_get(c->letter->entry, "from");
+
     ARRIVED_RESULTS(result, c)
     {
-        const bool is_for_named_list =
-            is_named(c, result->destination) && is_list(c, result->destination);
+        const bool is_for_recipient =
+            is_named(c, result->destination) && result->destination != originator;
 
-        if (result->report == report && (result->has_list_history || is_for_named_list))
+        if (result->report == report && (result->has_list_history || is_for_recipient))
             return true;
     }
     return false;
