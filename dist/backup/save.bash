@@ -318,8 +318,10 @@ save() { # [TARGET [PART...]]
     local target=${1:-$BACKUP_DIRECTORY/} summary='It contains all mail, passwords and keys.'
     NAMED_PARTS=("${@:2}")
     take_inventory
-    if is_partial && { stands_for_several_parts "$target" || [[ $target == files || -n ${KIND[$target]:-} ]]; }; then
-        fail "no backup was made: specify a file before the part $target, or write ./$target for a file of that name"
+    if stands_for_several_parts "$target" || [[ $target == files || -n ${KIND[$target]:-} ]]; then
+        ! is_partial ||
+            fail "no backup was made: specify a file before the part $target, or write ./$target for a file of that name"
+        warn "saving a full backup to ./$target; to save only the part $target, specify a file before it"
     fi
     [ "${KIND[x400d]}" != store ] || require_store_in_use
     trap 'finish_save $?' EXIT

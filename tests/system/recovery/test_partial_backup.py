@@ -35,6 +35,13 @@ def drop(mta):
     return drop_beside(mta, mta.place.user('ann'))
 
 
+def test_a_part_in_place_of_the_file_is_a_warning(mta, drop, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    assert 'saving a full backup to ./x400drop' in backup(mta, 'save', 'x400drop')
+    assert 'x400d.backup' in members('x400drop')
+    assert backup(mta, 'save', './x400drop') == ''
+
+
 def test_a_partial_backup_neither_counts_nor_displaces_a_full_one(mta, drop, tmp_path):
     nightly, file = tmp_path / 'nightly', tmp_path / 'site.tar'
     backup(mta, 'save', f'{nightly}/', 'all')
