@@ -50,6 +50,7 @@ enum impact_kind {
     IMPACT_MATCHES_NOTHING,
     IMPACT_BOUNCES_OFF_SITE,
     IMPACT_SENDER_REJECTED,
+    IMPACT_DOMAIN_CHANGED,
     IMPACT_KINDS
 };
 
@@ -176,6 +177,7 @@ impact_check_fn impact_check_patterns;                              /* spelling.
 impact_check_fn impact_check_stations;                              /* stations.c */
 /* internet_senders.c */
 impact_check_fn impact_check_internet_senders, impact_check_alias_domain;
+impact_check_fn impact_check_internet_domain;
 /* These checks are called once, after all changed objects have been checked. */
 void impact_check_lost_addresses(struct impact *h);
 void impact_check_control_positions(struct impact *h);

@@ -249,12 +249,27 @@ static bool is_lost_remote_member(struct comparison *c, const struct mta_forecas
     return exit && exit->class_->id == CONF_CONNECTOR;
 }
 
+/* Only addresses in local-domains pass the relay policy without an originator. */
+static bool is_in_local_domain(const struct comparison *c)
+{
+    const struct address_map *map =
+        c->before.gateway ? conf_gateway_map(c->after.settings->directory, c->before.gateway)
+                          : NULL;
+    struct address_result to = {.internet = slice_str(c->sample->address)};
+
+    return map && address_check_relay(map, NULL, &to) == X4_OK && !to.refusal;
+}
+
 static struct finding find_stop(struct comparison *c)
 {
     const struct fate *after = &c->after;
     const bool is_total = !arrives(after);
     bool has_failure = false;
 
+    if (after->is_unmapped && is_in_local_domain(c))
+        return (struct finding){"will go to the Internet mail server instead of X.400, because "
+                                "its domain is in local-domains",
+                                IMPACT_MAIL_DIVERTED};
     if (after->is_unmapped)
         return (struct finding){"will be refused, because no gateway maps it to X.400",
                                 IMPACT_MAIL_STOPPED};
@@ -384,6 +399,29 @@ static const struct conf_object *find_cause(const struct comparison *c, const st
     return c->sample->holder ? c->sample->holder : c->before.party.object;
 }
 
+/* With several gateways, only a DN says where the new mapping belongs. */
+static const char *advise_old_mapping(const struct comparison *c, const struct conf_object *mapping)
+{
+    const struct directory *directory = c->before.settings->directory;
+    const struct conf_object *old = directory_find(directory, mapping->dn);
+    const struct conf_object *first = directory_next(directory, CONF_GATEWAY, NULL);
+    const char *parent = "";
+
+    if (!old ||
+        strcasecmp(conf_str(old, "domain"),
+                   conf_str(directory_find(c->after.settings->directory, old->dn), "domain")) == 0)
+        return "";
+    if (directory_next(directory, CONF_GATEWAY, first))
+        parent =
+            TEXT(c->diff, "%s/cn=Mappings/cn=", directory_above(directory, old, CONF_GATEWAY)->dn);
+    return checked(c->diff,
+                   arena_printf(&c->diff->arena,
+                                ". To keep the old addresses, run: x400ctl add mapping \"%sFormer "
+                                "%s\" domain=%s \"or-prefix=%s\" direction=to-x400",
+                                parent, conf_str(old, "domain"), conf_str(old, "domain"),
+                                conf_str(old, "or-prefix")));
+}
+
 static const char *advice_for(const struct comparison *c, const struct finding *f,
                               const struct conf_object *cause)
 {
@@ -393,7 +431,7 @@ static const char *advice_for(const struct comparison *c, const struct finding *
         return ". For a catch-all that takes only unknown names, use the condition "
                "recipient:unknown";
     if (cause->class_->id == CONF_MAPPING && is_changed_in_place && c->after.is_unmapped)
-        return ". To keep the old addresses, add a mapping for their domain with direction=to-x400";
+        return advise_old_mapping(c, cause);
     return "";
 }
 

@@ -100,6 +100,9 @@ static const struct {
     [IMPACT_SENDER_REJECTED] = {"sender-rejected", "senders may be rejected on the Internet",
                                 RECIPIENTS | OF(SERVER) | OF(RULE), impact_check_internet_senders,
                                 .is_advisory = true},
+    [IMPACT_DOMAIN_CHANGED] = {"domain-changed", "Internet domains must be set up in Postfix",
+                               OF(GATEWAY) | OF(MAPPING), impact_check_internet_domain,
+                               .is_advisory = true},
 };
 
 /* ---- helpers for the checks ------------------------------------------------------------------ */

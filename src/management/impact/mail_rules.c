@@ -60,7 +60,9 @@ static bool try_message(struct rule_trial *t, struct rule_party *sender,
 
     if (forecast.is_partial && (!forecast.has_met_watched || checks_target))
         forecast = follow_further(t, question, false);
-    if (recipient->is_selected && forecast.taken_by && forecast.taken_by < t->rule)
+    /* Redirected mail passes the rules again, so an earlier redirection need not hide the rule. */
+    if (recipient->is_selected && !forecast.has_met_watched && forecast.taken_by &&
+        forecast.taken_by < t->rule)
         t->earlier = forecast.taken_by;
     if (!forecast.has_met_watched)
         return false;

@@ -31,21 +31,42 @@ const char *person_away(const struct people *people, const struct conf_object *p
                : "no";
 }
 
-/* The address at which Internet mail reaches the person; NULL: no gateway gives one. Every gateway
- * can spell any O/R address left of its own domain, so one with an alias or a mapping for it is
- * preferred. A short address is known only once x400gw has handed it out. */
-static const char *internet_address(struct people *people, const struct conf_object *person,
-                                    struct arena *arena)
+/* Each member is NULL if there is no such address. */
+struct internet_addresses {
+    const char *receives;
+    const char *sends_as; /* a short address, with which the person's mail leaves instead */
+};
+
+static const char *short_sender(const struct directory *directory,
+                                const struct conf_object *gateway, const struct or_address *address,
+                                struct arena *arena)
+{
+    const struct address_mapper mapper = {conf_gateway_map(directory, gateway),
+                                          .avoids_quotes = conf_bool(gateway, "rewrite-senders")};
+    struct address_result mapped;
+
+    if (address_to_internet(&mapper, address, ADDRESS_ORIGINATOR, arena, &mapped) ||
+        mapped.refusal || mapped.rule != ADDRESS_BY_SHORT)
+        return NULL;
+    return (const char *)mapped.internet.p;
+}
+
+/* Every gateway can spell any O/R address left of its own domain, so one with an alias or a mapping
+ * for it is preferred. A short address works only once x400gw has handed it out, so it is given
+ * separately. */
+static struct internet_addresses
+internet_addresses(struct people *people, const struct conf_object *person, struct arena *arena)
 {
     const struct conf_object *gateway = directory_next(people->directory, CONF_GATEWAY, NULL);
-    const char *found = NULL;
+    const struct conf_object *chosen = gateway;
+    struct internet_addresses found = {NULL};
     struct or_address address;
 
     if (person->class_->id == CONF_CONTACT && conf_contact_is_internet(person))
-        return conf_str(person, "target");
+        return (struct internet_addresses){conf_str(person, "target")};
     if (!gateway ||
         or_address_parse(slice_str(conf_recipient_address(person)), arena, &address, NULL))
-        return NULL;
+        return found;
     for (; gateway; gateway = directory_next(people->directory, CONF_GATEWAY, gateway)) {
         const struct address_mapper mapper = {conf_gateway_map(people->directory, gateway), NULL};
         struct address_result mapped;
@@ -54,9 +75,13 @@ static const char *internet_address(struct people *people, const struct conf_obj
         if (address_to_internet(&mapper, &address, ADDRESS_ORIGINATOR, arena, &mapped) ||
             mapped.refusal || mapped.rule == ADDRESS_BY_SHORT || !mapped.internet.len)
             continue;
-        if (!found || mapped.line)
-            found = (const char *)mapped.internet.p;
+        if (!found.receives || mapped.line) {
+            found.receives = (const char *)mapped.internet.p;
+            chosen = gateway;
+        }
     }
+    if (!found.receives || *found.receives == '"')
+        found.sends_as = short_sender(people->directory, chosen, &address, arena);
     return found;
 }
 
@@ -196,16 +221,18 @@ static json_t *other_addresses_json(const struct conf_object *person, struct are
 
 json_t *person_json(struct people *people, const struct conf_object *person)
 {
+    struct internet_addresses internet;
     struct arena arena;
     json_t *json;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    json = json_pack("{s:s, s:s, s:s, s:s*, s:o, s:o, s:s*, s:s, s:o, s:o, s:s*}", "dn", person->dn,
-                     "name", conf_dn_leaf(person->dn), "kind", person->class_->name, "display-name",
-                     conf_str(person, "display-name"), "address",
+    internet = internet_addresses(people, person, &arena);
+    json = json_pack("{s:s, s:s, s:s, s:s*, s:o, s:o, s:s*, s:s*, s:s, s:o, s:o, s:s*}", "dn",
+                     person->dn, "name", conf_dn_leaf(person->dn), "kind", person->class_->name,
+                     "display-name", conf_str(person, "display-name"), "address",
                      address_json(conf_recipient_address(person), &arena), "other-addresses",
-                     other_addresses_json(person, &arena), "internet-address",
-                     internet_address(people, person, &arena), "away", person_away(people, person),
+                     other_addresses_json(person, &arena), "internet-address", internet.receives,
+                     "sends-as", internet.sends_as, "away", person_away(people, person),
                      "member-of", lists_json(people, person), "deputy-of",
                      references_json(people, person, add_if_deputy), "source",
                      x4_json_text(person->json, "source"));

@@ -6,6 +6,7 @@
 #include "ipm/types/ats.h"
 #include "management/common/forecast_text.h"
 #include "management/common/handlers.h"
+#include "management/routing/gateway_entry.h"
 #include "management/routing/routing.h"
 #include "mta/config/lists.h"
 #include "mta/requeue/diversion.h"
@@ -182,20 +183,53 @@ static void add_edition(const struct route_request *q, json_t *json)
         json_object_set_new(json, "edition", edition ? json_string(edition->dn) : json_null());
 }
 
+static int follow_mail(struct route_request *q, struct arena *arena,
+                       struct mta_route_resolved *followed, struct mta_forecast *forecast)
+{
+    const int error = mta_route_resolve_with_rules(&q->lookups, q->question, arena, followed);
+
+    if (error || !q->wants_forecast)
+        return error;
+    return mta_forecast(&q->lookups, q->question, arena, forecast);
+}
+
+/* Mail that the gateway refuses meets no rule and no route. */
+static int end_at_gateway(const struct route_request *q, const struct gateway_entry *entry,
+                          struct arena *arena, struct mta_route_resolved *followed,
+                          struct mta_forecast *forecast)
+{
+    *followed = (struct mta_route_resolved){
+        .route = {.chosen = -1, .no_route = entry->refusal, .is_unknown = entry->is_unknown},
+        .obstacle = entry->is_unknown ? MTA_NO_OBSTACLE : MTA_OBSTACLE_RESTRICTED};
+    forecast->ends = arena_alloc(arena, sizeof(*forecast->ends));
+    if (!forecast->ends)
+        return X4_ENOMEM;
+    *forecast->ends = (struct mta_forecast_end){
+        .address = q->parsed.address, .why = entry->refusal, .is_direct = true};
+    return X4_OK;
+}
+
 /* *out stays NULL if the store must be read first. */
 static int try_answer(struct route_request *q, struct arena *arena, json_t **out)
 {
     struct mta *mta = q->lookups.mta;
     struct mta_forecast forecast = {.limit = MTA_MEMBERS_AT_ONCE};
     struct mta_route_resolved followed;
-    int error = mta_route_resolve_with_rules(&q->lookups, q->question, arena, &followed);
+    struct gateway_entry entry;
+    int error = gateway_entry_check(mta, &q->question, q->address, arena, &entry);
 
-    if (!error && q->wants_forecast)
-        error = mta_forecast(&q->lookups, q->question, arena, &forecast);
+    if (error)
+        return error;
+    error = entry.refusal ? end_at_gateway(q, &entry, arena, &followed, &forecast)
+                          : follow_mail(q, arena, &followed, &forecast);
     if (error || mta_lookups_are_incomplete(&q->lookups))
         return error;
     *out = answer_json(mta, q->address, &q->parsed.address, &followed);
     add_edition(q, *out);
+    if (entry.refusal)
+        json_object_set_new(*out, "refused-by-gateway", json_true());
+    if (entry.caveat)
+        json_object_set_new(*out, "caveat", json_string(entry.caveat));
     if (!followed.route.no_route && followed.route.chosen >= 0)
         json_object_set_new(*out, "sending", json_boolean(followed.route.is_sending));
     if (followed.is_originator_refused)

@@ -12,6 +12,7 @@
 #include "conf/directory/index/aftn.h"
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/parties.h"
+#include "conf/directory/index/short_address.h"
 #include "conf/directory/index/typed_address.h"
 #include "conf/directory/search.h"
 #include "management/search/clues.h"
@@ -196,6 +197,14 @@ static void add_dotted_name(struct search *s, struct address_pattern **list, str
         add_attributes(s, list, slice_str(text), false);
 }
 
+static void add_short(struct search *s, struct address_pattern **list, struct slice internet)
+{
+    const char *address = conf_resolve_short_address(s->directory, internet);
+
+    if (address)
+        add_attributes(s, list, slice_str(address), true);
+}
+
 /* An Internet address is either carried in a domain-defined attribute, or mapped to other
  * attributes by a gateway. Mail may have passed any of them, so all are asked. */
 static void add_internet(struct search *s, struct address_pattern **list, struct slice internet)
@@ -212,12 +221,14 @@ static void add_internet(struct search *s, struct address_pattern **list, struct
         struct or_attributes attributes;
         struct address_result mapped;
 
-        if (mapper.map &&
-            search_check(
-                s, address_to_x400(&mapper, internet, ADDRESS_HEADING, &s->task.arena, &mapped)) &&
-            !mapped.refusal &&
-            search_check(s,
-                         or_address_attributes(&mapped.x400.address, &s->task.arena, &attributes)))
+        if (!mapper.map || !search_check(s, address_to_x400(&mapper, internet, ADDRESS_HEADING,
+                                                            &s->task.arena, &mapped)))
+            continue;
+        if (mapped.rule == ADDRESS_BY_SHORT)
+            add_short(s, list, mapped.internet);
+        else if (!mapped.refusal &&
+                 search_check(
+                     s, or_address_attributes(&mapped.x400.address, &s->task.arena, &attributes)))
             add_pattern(s, list, attributes, true);
     }
 }

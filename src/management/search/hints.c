@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "base/scan.h"
 #include "base/words.h"
+#include "conf/directory/index/typed_address.h"
 #include "management/search/internet.h"
 #include "oraddr/attr.h"
 
@@ -99,6 +100,43 @@ static bool explain_operator(struct explanation *e, const struct filter_term *te
     return advice != NULL;
 }
 
+/* ---- fields ---------------------------------------------------------------------------------- */
+
+static bool has_field(const struct filter *filter, const char *name)
+{
+    for (const struct filter_field *field = filter->fields; field->name; field++) {
+        if (strcmp(field->name, name) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* The parser rejects an unknown field, unless its name has an underscore. */
+static bool explain_foreign_field(struct explanation *e, const struct filter_term *term)
+{
+    static const struct {
+        const char *foreign, *field, *replacement;
+    } known[] = {{"newer_than", "since", "since:-"},
+                 {"older_than", "until", "until:-"},
+                 {"newer_than", "age", "age<"},
+                 {"older_than", "age", "age>"}};
+    struct slice value = term->typed;
+    const struct slice name = slice_take_until(&value, ':');
+    const char *advice = "";
+
+    if (term->field != FILTER_ANY_FIELD || value.len == 0 || !scan_has_any(name, "_") ||
+        scan_has_any(name, "\"=@"))
+        return false;
+    for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++) {
+        if (scan_is(name, known[i].foreign) && has_field(e->subject->filter, known[i].field))
+            advice = arena_printf(&e->arena, " Use %s%.*s instead.", known[i].replacement,
+                                  SLICE_ARG(value));
+    }
+    add_hint(e, json_sprintf("%.*s is not a field, so %.*s was searched for as text.%s",
+                             SLICE_ARG(name), SLICE_ARG(term->typed), advice ? advice : ""));
+    return true;
+}
+
 /* ---- quotation marks ------------------------------------------------------------------------- */
 
 /* Returns the length of the quotation mark at the start of the text, or 0. Word processors and
@@ -154,7 +192,17 @@ static void explain_foreign_wildcard(struct explanation *e, struct slice value)
     const bool is_like_regex = slice_has_prefix(value, "^") || value.p[value.len - 1] == '$' ||
                                slice_find(value, SLICE_LIT(".*"));
     const bool is_like_glob = scan_has_any(slice_sub(value, 0, value.len - 1), "?");
+    /* An O/R address may also be enclosed in slashes. */
+    const bool is_in_slashes = value.len > 2 && *value.p == '/' && value.p[value.len - 1] == '/' &&
+                               !scan_has_any(value, "=");
 
+    if (is_in_slashes) {
+        add_hint(e,
+                 json_sprintf("%.*s was searched for as text, and not as a regular expression. "
+                              "Omit the slashes. The only wildcard is *, which matches any text.",
+                              SLICE_ARG(value)));
+        return;
+    }
     if (!is_like_sql && !is_like_regex && !is_like_glob)
         return;
     add_hint(e, json_sprintf("In %.*s, all characters except * were searched for as text. The only "
@@ -234,6 +282,54 @@ static void explain_domain(struct explanation *e, const struct filter_term *term
                               SLICE_ARG(value)));
 }
 
+/* ---- people on the Internet ------------------------------------------------------------------ */
+
+/* Returns the gateway that maps the value, or NULL. *is_known says whether the value has an O/R
+ * address. */
+static const struct conf_object *look_up(struct explanation *e, struct slice value, bool *is_known)
+{
+    const struct conf_typed typed = {arena_str(&e->arena, value), ADDRESS_HEADING};
+    struct conf_meant meant = {.gateway = NULL};
+    struct buf why;
+
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    *is_known = typed.text &&
+                conf_meant_address(e->subject->directory, typed, &e->arena, &meant, &why) == X4_OK;
+    buf_free(&why);
+    return meant.gateway;
+}
+
+static void explain_internet_user(struct explanation *e, const struct filter_term *term,
+                                  struct slice value)
+{
+    const struct directory *directory = e->subject->directory;
+    const bool is_like_name =
+        term->field != FILTER_ANY_FIELD && scan_has_any(value, " ") && !scan_has_any(value, "=@*");
+    const bool is_like_short =
+        slice_starts_with_nocase(value, SLICE_LIT("x4.")) && scan_has_any(value, "@");
+    const struct conf_object *gateway;
+    bool is_known;
+
+    if (!directory || !directory_next(directory, CONF_GATEWAY, NULL) ||
+        !searches_mail_addresses(e->subject->filter, term))
+        return;
+    if (!is_like_name && !is_like_short)
+        return;
+    gateway = look_up(e, value, &is_known);
+    if (is_known)
+        return;
+    if (is_like_name)
+        add_hint(e, json_sprintf("%.*s was compared with addresses, but not with the display names "
+                                 "in Internet mail. For somebody on the Internet, use a part of "
+                                 "the address.",
+                                 SLICE_ARG(value)));
+    else if (gateway)
+        add_hint(e, json_sprintf("%.*s is not the short address of a local recipient, so only the "
+                                 "gateway %s knows whom it stands for. Use the person's name or "
+                                 "O/R address instead.",
+                                 SLICE_ARG(value), conf_dn_leaf(gateway->dn)));
+}
+
 /* ---- terms and the period -------------------------------------------------------------------- */
 
 static void explain_term(struct explanation *e, const struct filter_term *term)
@@ -244,13 +340,14 @@ static void explain_term(struct explanation *e, const struct filter_term *term)
     if (term->negated ||
         (term->field != FILTER_ANY_FIELD && fields[term->field].type != FILTER_TEXT))
         return;
-    if (explain_quotes(e, term))
+    if (explain_quotes(e, term) || explain_foreign_field(e, term))
         return;
     for (const struct filter_value *v = term->values; v; v = v->next) {
         if (explain_operator(e, term, v->text))
             continue;
         explain_foreign_wildcard(e, v->text);
         explain_domain(e, term, v->text);
+        explain_internet_user(e, term, v->text);
     }
 }
 

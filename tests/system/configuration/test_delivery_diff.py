@@ -98,7 +98,7 @@ def rule(condition, *action):
     (rule('to:S=nobody* recipient:local', '--reject'), 'matches-nothing', 'none of the sample messages')])
 def test_a_loss_has_one_warning(unchanged, words, kind, text):
     answer = dry_run(unchanged, words)
-    [advisory] = answer['advisories']
+    [advisory] = (one for one in answer['advisories'] if one['kind'] != 'domain-changed')
     assert (advisory['kind'], answer['warnings']) == (kind, [])
     assert re.search(text, advisory['text'])
 
@@ -161,7 +161,7 @@ def test_the_advice_for_a_new_domain_keeps_the_addresses(unchanged):
     answer = Api(unchanged).post('/v1/apply', {'objects': {
         f'{mappings}/cn=Main': {'domain': 'new.example.com', 'or-prefix': OURS},
         f'{mappings}/cn=Former': {'domain': DOMAIN, 'or-prefix': OURS, 'direction': 'to-x400'}}}, dry_run=1)
-    assert is_silent(answer)
+    assert answer['warnings'] == [] and [one['kind'] for one in answer['advisories']] == ['domain-changed']
 
 
 def test_scripts_are_not_stopped(mta):

@@ -49,6 +49,8 @@ declare namespace Api {
      */
     'other-addresses': string[];
     'internet-address'?: string;
+    /** The short address with which Internet mail leaves, if it does not use `internet-address`. */
+    'sends-as'?: string;
     away: Away;
     /** The lists that include this recipient, directly or indirectly, closest first. */
     'member-of': { items: Membership[]; count: Integer };

@@ -85,6 +85,10 @@ declare namespace Api {
      * would then be rejected before it is routed.
      */
     'originator-refused'?: boolean;
+    /** True if the mail comes from the Internet, and x400gw would refuse it before routing. */
+    'refused-by-gateway'?: boolean;
+    /** A sentence about a limit of this answer for mail that passes the Internet gateway. */
+    caveat?: string;
     /** What happens to the mail if the chosen connector fails, as a sentence. */
     outage?: string;
     /** The less specific route that takes the mail, because the chosen connector cannot send. */

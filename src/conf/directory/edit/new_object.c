@@ -77,21 +77,15 @@ static void add_parents(struct addition *a, const char *dn)
     }
 }
 
-/* An alias is named after its Internet address. It goes to the site's gateway for that domain, or
- * else to its first one. */
-static char *place_alias(struct addition *a, const char *internet)
+/* Uses the site's gateway for the domain, or else its first one. */
+static char *place_below_gateway(struct addition *a, const char *domain, const char *container,
+                                 const char *name)
 {
     const struct conf_object *gateway = NULL, *o = NULL;
-    const char *at = strrchr(internet, '@');
     char dn[3 * CONF_DN_MAX];
 
-    if (!at || strchr(internet, '/')) {
-        conf_error_add(&a->spot, "'%.100s' is not an Internet address such as info@example.com",
-                       internet);
-        return NULL;
-    }
     while ((o = directory_next_within(a->from, a->naming.site, CONF_GATEWAY, o))) {
-        if (!gateway || strcasecmp(conf_str(o, "domain"), at + 1) == 0)
+        if (!gateway || strcasecmp(conf_str(o, "domain"), domain) == 0)
             gateway = o;
     }
     if (!gateway) {
@@ -99,8 +93,32 @@ static char *place_alias(struct addition *a, const char *internet)
             &a->spot, "the site has no Internet mail gateway; create one with x400ctl add gateway");
         return NULL;
     }
-    snprintf(dn, sizeof(dn), "%s/cn=Aliases/cn=%.*s", gateway->dn, CONF_DN_MAX, internet);
+    snprintf(dn, sizeof(dn), "%s/cn=%s/cn=%.*s", gateway->dn, container, CONF_DN_MAX, name);
     return conf_dn_normal(&a->spot, NULL, dn);
+}
+
+/* An alias is named after its Internet address. */
+static char *place_alias(struct addition *a, const char *internet)
+{
+    const char *at = strrchr(internet, '@');
+
+    if (!at || strchr(internet, '/')) {
+        conf_error_add(&a->spot, "'%.100s' is not an Internet address such as info@example.com",
+                       internet);
+        return NULL;
+    }
+    return place_below_gateway(a, at + 1, "Aliases", internet);
+}
+
+static char *place_by_name(struct addition *a, const char *name)
+{
+    const json_t *attributes = json_object_get(a->order, "attributes");
+
+    if (a->class_->id == CONF_ALIAS)
+        return place_alias(a, name);
+    if (a->class_->id == CONF_MAPPING && !strchr(name, '/'))
+        return place_below_gateway(a, x4_json_text_or(attributes, "domain", ""), "Mappings", name);
+    return conf_naming_dn(&a->naming, a->class_, name, &a->spot);
 }
 
 /* Returns the DN, or NULL after an error was added. */
@@ -113,8 +131,7 @@ static char *place(struct addition *a)
         add_parents(a, dn);
     else if (*name != '/' &&
              conf_naming_init(&a->naming, a->from, x4_json_text(a->order, "site"), &a->spot))
-        dn = a->class_->id == CONF_ALIAS ? place_alias(a, name)
-                                         : conf_naming_dn(&a->naming, a->class_, name, &a->spot);
+        dn = place_by_name(a, name);
     return dn;
 }
 

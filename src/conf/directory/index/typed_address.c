@@ -9,6 +9,7 @@
 #include "base/words.h"
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/index.h"
+#include "conf/directory/index/short_address.h"
 #include "conf/directory/search.h"
 #include "conf/schema/values.h"
 #include "oraddr/attr.h"
@@ -71,6 +72,12 @@ static int map_internet_address(const struct directory *directory, struct conf_t
 
         if (address_to_x400(&mapper, internet, typed.role, arena, &mapped))
             return X4_ENOMEM;
+        if (mapped.rule == ADDRESS_BY_SHORT && !typed.is_address)
+            out->address = conf_resolve_short_address(directory, mapped.internet);
+        if (out->address) {
+            out->gateway = o;
+            return X4_OK;
+        }
         if (!out->gateway || merit(&mapped) > merit(&best)) {
             out->gateway = o;
             best = mapped;
@@ -80,6 +87,11 @@ static int map_internet_address(const struct directory *directory, struct conf_t
         buf_printf(why,
                    "'%.200s' is an Internet address, but no Internet mail gateway is configured",
                    typed.text);
+    else if (best.rule == ADDRESS_BY_SHORT)
+        buf_printf(why,
+                   "'%.200s' is a short address, and only the gateway %s knows whom it stands for; "
+                   "use the O/R address instead",
+                   typed.text, conf_dn_leaf(out->gateway->dn));
     else if (best.refusal)
         buf_printf(why, "the gateway %s cannot map '%.200s': %s", conf_dn_leaf(out->gateway->dn),
                    typed.text, best.refusal->text);
@@ -202,10 +214,6 @@ static void note_nearness(struct name_search *s, const struct conf_object *recip
     /* Eight letters that differ a little are another station, and not a misspelling. */
     if (typed.len == AMHS_LETTERS && conf_is_aftn_address(conf_dn_leaf(recipient->dn)))
         return;
-    /* A given name alone is the weakest hint. */
-    if (!s->found[0] && name.len > typed.len && name.p[typed.len] == ' ' &&
-        slice_starts_with_nocase(name, typed))
-        s->found[0] = recipient;
     if (name.len > typed.len + most || typed.len > name.len + most ||
         (ascii_lower(name.p[0]) != ascii_lower(typed.p[0]) &&
          ascii_lower(name.p[name.len - 1]) != ascii_lower(typed.p[typed.len - 1])))
@@ -217,6 +225,14 @@ static void note_nearness(struct name_search *s, const struct conf_object *recip
         s->fit = WORDS_FAR - distance;
         s->found[0] = recipient;
     }
+}
+
+static void note_given_name(struct name_search *s, const struct conf_object *recipient)
+{
+    const struct slice typed = slice_str(s->name), name = slice_str(conf_dn_leaf(recipient->dn));
+
+    if (name.len > typed.len && name.p[typed.len] == ' ' && slice_starts_with_nocase(name, typed))
+        note_match(s, recipient, FIT_DISPLAY_NAME);
 }
 
 static struct name_search search(const struct directory *directory, const char *name,
@@ -260,18 +276,39 @@ static bool is_station(const struct directory *directory, const char *name,
     return is_mapped;
 }
 
+/* A given name alone is the weakest hint, and may fit several people. */
+static struct name_search find_suggestions(const struct directory *directory, const char *name)
+{
+    const struct conf_object *near = search(directory, name, note_nearness).found[0];
+
+    if (near)
+        return (struct name_search){.count = 1, .found = {near}};
+    return search(directory, name, note_given_name);
+}
+
+static void put_suggestions(const struct name_search *s, struct buf *why)
+{
+    buf_printf(why, "; did you mean %s", conf_dn_leaf(s->found[0]->dn));
+    if (s->count == 2)
+        buf_printf(why, " or %s", conf_dn_leaf(s->found[1]->dn));
+    else if (s->count > 2)
+        buf_printf(why, ", %s or %zu more with that given name", conf_dn_leaf(s->found[1]->dn),
+                   s->count - 2);
+    buf_text(why, "?");
+}
+
 const struct conf_object *conf_nearest_recipient(const struct directory *directory,
                                                  const char *name)
 {
     const struct conf_object *fitting = search(directory, name, note_fit).found[0];
 
-    return fitting ? fitting : search(directory, name, note_nearness).found[0];
+    return fitting ? fitting : find_suggestions(directory, name).found[0];
 }
 
 static int explain_name(const struct directory *directory, const struct name_search *s,
                         struct buf *why)
 {
-    const struct conf_object *near;
+    struct name_search near;
     char letters[AMHS_LETTERS + 1];
 
     if (s->count > 1) {
@@ -279,10 +316,10 @@ static int explain_name(const struct directory *directory, const struct name_sea
                    s->name, s->count, s->found[0]->dn, s->found[1]->dn);
         return X4_ESYNTAX;
     }
-    near = search(directory, s->name, note_nearness).found[0];
+    near = find_suggestions(directory, s->name);
     buf_printf(why, "unknown mailbox, list or contact '%.200s'", s->name);
-    if (near)
-        buf_printf(why, "; did you mean %s?", conf_dn_leaf(near->dn));
+    if (near.count)
+        put_suggestions(&near, why);
     else if (is_station(directory, s->name, letters))
         buf_printf(why, "; AFTN addresses must be uppercase: %s", letters);
     else if (conf_is_aftn_address(s->name))

@@ -98,6 +98,10 @@ int address_check_relay(const struct address_map *map, const struct or_address *
  * X.400. These are the domains for which the site receives bounces and signs mail. */
 bool address_is_in_own_domain(const struct address_map *map, struct slice internet);
 
+/* Returns true if the mail server passes mail for this address to the gateway, which excludes
+ * local-domains. */
+bool address_is_for_x400(const struct address_map *map, struct slice internet);
+
 const char *address_map_domain(const struct address_map *map);
 const struct or_address *address_map_gateway(const struct address_map *map);
 const struct or_address *address_map_null_sender(const struct address_map *map);

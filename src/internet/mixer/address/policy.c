@@ -92,6 +92,19 @@ bool address_is_in_own_domain(const struct address_map *map, struct slice intern
     return is_own;
 }
 
+bool address_is_for_x400(const struct address_map *map, struct slice internet)
+{
+    struct address_mailbox mailbox;
+    struct arena arena;
+    bool is_for_x400;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is_for_x400 = address_mailbox_parse(internet, &arena, &mailbox) == X4_OK &&
+                  address_is_x400_domain(map, mailbox.domain);
+    arena_free(&arena);
+    return is_for_x400;
+}
+
 bool address_allows_all(const struct address_map *map)
 {
     return map->rows[ADDRESS_ALLOW_FROM].len == 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* "x400ctl add" makes a mailbox, list, contact, alias, rule or connector, and "x400ctl rename"
- * gives one another name. x400d works out all that follows from the name; these commands only turn
- * options into attributes, and say what has been made and what to do next. */
+/* "x400ctl add" makes a mailbox, list, contact, alias, mapping, rule or connector, and "x400ctl
+ * rename" gives one another name. x400d works out all that follows from the name; these commands
+ * only turn options into attributes, and say what has been made and what to do next. */
 #include "prog/x400ctl/config/config.h"
 
 #include "base/words.h"
@@ -139,6 +139,8 @@ static void show_added(const json_t *json)
         suggest_command("add members", "member", "add", name, "NAME", NULL);
     else if (x4_json_text_is(added, "class", "contact") || x4_json_text_is(added, "class", "alias"))
         suggest_command("show how its mail is routed", "route", name, NULL);
+    else if (x4_json_text_is(added, "class", "mapping"))
+        print_fact("Postfix", "if the domain is new, run x400gw-postfix again with all domains");
     else if (x4_json_text_is(added, "class", "rule"))
         suggest_command("list the rules in order, with their matches", "rules", NULL);
     else if (new_value(added, "address-spaces"))

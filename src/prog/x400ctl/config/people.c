@@ -148,6 +148,17 @@ static void show_addresses(const json_t *person)
     JSON_FOR_AT(i, other, json_object_get(person, "other-addresses"))
         print_fact(is_contact && i == 0 ? "Address" : "", "%s", json_string_value(other));
     print_member_fact("Internet", person, "internet-address");
+    print_member_fact("Sends as", person, "sends-as");
+}
+
+static void suggest_alias(const json_t *person)
+{
+    const char *domain = strrchr(x4_json_text_or(person, "sends-as", ""), '@');
+
+    if (domain && !x4_json_text_is(person, "kind", "contact"))
+        suggest_command("send from a readable Internet address", "add", "alias",
+                        phrase_of("NAME%s", domain).text, x4_json_text_or(person, "name", ""),
+                        NULL);
 }
 
 /* For a deputy who has nothing to do now: "when the mailbox is full or disabled". */
@@ -284,6 +295,7 @@ void show_person(const json_t *person)
     say_some(json_object_get(person, "member-of"), "Member of", put_membership, &s);
     say_some(json_object_get(person, "deputy-of"), "Deputy of", put_represented, &s);
     say_some(json_object_get(person, "named-in"), "Named as", put_naming, &s);
+    suggest_alias(person);
     buf_free(&s);
 }
 

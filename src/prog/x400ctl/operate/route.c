@@ -3,6 +3,7 @@
  * the mail rules, which can change that. */
 #include "prog/x400ctl/operate/operate.h"
 
+#include "conf/directory/index/typed_address.h"
 #include "conf/schema/dn.h"
 
 #include <string.h>
@@ -94,6 +95,8 @@ static void show_route(const json_t *json)
     fflush(stdout);
     if (forecast_text(json)) /* Scripts rely on the layout of the listing. */
         print_line(stderr, "outcome: The message %s", forecast_text(json));
+    if (x4_json_text(json, "caveat"))
+        print_line(stderr, "note: %s", x4_json_text(json, "caveat"));
 }
 
 /* ---- the answer ------------------------------------------------------------------------------ */
@@ -197,6 +200,7 @@ static void print_details(const json_t *route)
                    x4_json_text(route, "default-recipient"));
     if (forecast_text(route))
         print_fact("Outcome", "The message %s", forecast_text(route));
+    print_member_fact("Note", route, "caveat");
     print_candidates(route);
     print_member_fact("Outage", route, "outage");
     if (x4_json_text(route, "list"))
@@ -210,21 +214,26 @@ int cmd_route(struct ctl *ctl)
                                             .value_column = NO_VERDICT};
     const struct args *args = &ctl->args;
     struct request r = request_begin(ctl, "GET", "/v1/route");
+    const char *typed = args->word[0];
+    const char *address = typed;
 
-    if (!value_check("route", "ADDRESS", args->word[0]))
+    if (!value_check("route", "ADDRESS", typed))
         r.status = EXIT_USAGE;
     request_add_option(&r, "at");
-    if (args_option(args, "at")) /* That edition may map an AFTN address differently. */
-        request_add(&r, "address", args->word[0]);
-    else
-        request_add(&r, "address", resolve_address(ctl, args->word[0], false, &r.status));
+    if (!args_option(args, "at")) /* That edition may map an AFTN address differently. */
+        address = resolve_address(ctl, typed, false, &r.status);
+    /* The gateway's checks need the Internet address itself. */
+    request_add(&r, "address", conf_typed_kind(typed) == CONF_TYPED_INTERNET ? typed : address);
     request_add(&r, "originator", args_option(args, "from"));
     if (args_option(&ctl->args, "size"))
         request_add_int(&r, "size", args_int(&ctl->args, "size", 0));
     request_add(&r, "source", resolve(ctl, "connector", args_option(args, "source"), &r.status));
     request_add(&r, "forecast", "1");
-    if (request_answer(&r, &form) &&
-        (!x4_json_text(r.json, "chosen") || bounces_for_all_members(r.json)))
+    if (!request_send(&r))
+        return request_end(&r);
+    json_object_set_new(r.json, "address", json_string(address));
+    print_answer(ctl, r.json, &form);
+    if (!x4_json_text(r.json, "chosen") || bounces_for_all_members(r.json))
         r.status = EXIT_REFUSED;
     return request_end(&r);
 }

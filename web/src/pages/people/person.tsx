@@ -32,6 +32,7 @@ function About({ person }: { person: Api.Person }) {
           <Text lines>{others.map((other) => shortAddress(other)).join('\n')}</Text>
         ),
         Internet: person['internet-address'],
+        'Sends as': person['sends-as'],
         'Synchronized from':
           person.source &&
           `${person.source.split(':')[0]}. The next sync overwrites changes to the ${kind === 'list' ? 'members, owner, ' : ''}display name and addresses.`,
@@ -101,7 +102,7 @@ function Panel({ person }: { person: Api.Person }) {
           <a class="button quiet" href={objectHref(dn)}>
             Properties
           </a>
-          {kind !== 'contact' && person['internet-address'] && (
+          {kind !== 'contact' && (person['internet-address'] || person['sends-as']) && (
             <Button need="configure" onClick={() => setDialog('alias')}>
               Add address…
             </Button>

@@ -84,6 +84,15 @@ function Forecast({ answer: { forecast } }: Props) {
   );
 }
 
+function Caveat({ answer: { caveat } }: Props) {
+  if (!caveat) return null;
+  return (
+    <p>
+      <Text>{caveat}</Text>.
+    </p>
+  );
+}
+
 function NoRoute({ answer }: Props) {
   const nearestFirst = new Set(
     [...answer.candidates, ...live.connectors.value].map((c) => c.connector),
@@ -96,6 +105,7 @@ function NoRoute({ answer }: Props) {
   const add = items.length > 0 &&
     !answer.list &&
     !answer.mailbox &&
+    !answer['refused-by-gateway'] &&
     !answer.rules?.some(({ action }) => action === 'reject') &&
     !answer.candidates[0]?.matched && (
       <Menu need="configure" label="Add address space to" items={items} />
@@ -106,6 +116,7 @@ function NoRoute({ answer }: Props) {
       <Rules answer={answer} />
       <Deputies answer={answer} />
       <Forecast answer={answer} />
+      <Caveat answer={answer} />
       {answer['default-recipient'] && (
         <p>
           If the sender allows an alternate recipient,{' '}
@@ -147,6 +158,7 @@ function Sentence({ answer }: Props) {
       <Rules answer={answer} />
       <Deputies answer={answer} />
       <Forecast answer={answer} />
+      <Caveat answer={answer} />
       {answer.outage && (
         <p>
           <Text>{answer.outage}</Text>.
