@@ -81,7 +81,18 @@ def test_the_question_shows_it_and_piped_output_does_not(mta):
         assert re.search(r'1 from ann\s+1 from joanna', screen) and 'not included' not in screen, entries
     status, screen = at_terminal(mta, 'mailbox', 'delete', 'nobody', first, last)
     assert status == 1 and screen.count('nobody') == 1, screen
-    assert mta.run('queue', 'delete', '--filter', 'from:ann') == (0, '3 deleted, 0 refused\n', '')
+
+
+def test_a_command_that_does_not_ask_still_warns_of_several_people(mta):
+    warning = 'Warning: from:ann matches 2 different people'
+    assert warning in mta.run('queue', 'hold', '--filter', 'from:ann', '--json')[2]
+    assert warning in mta.run('queue', 'priority', '--priority', 'urgent', '--filter', 'from:ann')[2]
+    assert mta.run('queue', 'release', '--filter', 'from:joanna')[::2] == (0, '')
+    for command, count in (('queue delete', '3 deleted, 0 refused'),
+                           ('mailbox delete bob --yes', '3 entries deleted')):
+        status, out, err = mta.run(*command.split(), '--filter', 'from:ann')
+        assert (status, out) == (0, f'{count}\n') and err.startswith(warning) and 'joanna: from=' in err
+    assert warning in mta.run('archive', 'resend', '--filter', 'from:ann')[2]
 
 
 def test_spellings_that_no_term_can_tell_apart_are_one_person(mta):
@@ -144,6 +155,10 @@ HINTS = {
     'from:(ann)': 'Brackets',
     "from:'Pat O'Brien' to:bob": 'Use from:"Pat O\'Brien" instead',
     'to:“Ann Smith”': 'Use to:"Ann Smith" instead',
+    'from:/carol/': 'not as a regular expression',
+    'newer_than:1d': 'Use since:-1d instead',
+    'older_than:2d': 'Use until:-2d instead',
+    'has_words:x': 'has_words is not a field',
     'from:ann%': 'The only wildcard is *',
     'from:*@example.org': 'a complete Internet address',
     'from=*@example.org': 'Use from:*@example.org instead',
@@ -160,7 +175,8 @@ def test_syntax_of_other_products_is_explained(mta):
     for text, expected in HINTS.items():
         assert expected in hints(text), text
     for text in ('from:zebra', '"AND"', "from:O'Brien", 'from:"S=x; C=GB"', 'from:nobody@example.org',
-                 'from:ann', '-from:a|b from:zebra', 'until:2020-01-01', 'subject:why?'):
+                 'from:ann', '-from:a|b from:zebra', 'until:2020-01-01', 'subject:why?',
+                 'from:/S=x/', '"newer_than:1d"', 'ORDER_NO=7', 'from:"Carol King"'):
         assert hints(text) == '', text
 
 

@@ -44,7 +44,8 @@ def run_with_fault(mta, fault, *words):
             data = sender.recv(65536)
             if not data:
                 break
-            items += sender is client and data.startswith((b'POST ', b'DELETE '))
+            is_request = sender is client and data.startswith((b'POST ', b'DELETE '))
+            items += is_request and not data.startswith(b'POST /v1/affected')
             if items == 5 and data.startswith(b'HTTP/'):
                 fault(process)
             (server if sender is client else client).sendall(data)

@@ -25,12 +25,17 @@ static void put_connector(struct ctl *ctl, json_t *body, const char *name, int *
         *status = complain(EXIT_USAGE, "--%s: not UTF-8", name);
 }
 
+static bool is_blank(const char *text)
+{
+    return !text[strspn(text, " \t\r\n")];
+}
+
 static void put_selection(struct ctl *ctl, json_t *body, int *status)
 {
     const char *filter = args_option(&ctl->args, "filter");
     const char *state = api_item_state(args_option(&ctl->args, "state"));
 
-    if (filter && !filter[strspn(filter, " \t\r\n")])
+    if (filter && is_blank(filter))
         *status = complain(EXIT_USAGE, "--filter is empty; --all selects the whole queue");
     else if (ctl->args.word_count)
         json_object_set_new(body, "ids", json_array());
@@ -56,23 +61,23 @@ static void show_counts(json_t *counts, const char *lead)
 }
 
 /* x400d has already counted the addresses. */
-static json_t *describe_affected(struct ctl *ctl, const json_t *preview)
+static struct affected affected_by(struct ctl *ctl, const json_t *preview)
 {
     const json_t *by = json_object_get(preview, "by");
-    const struct affected affected = {ctl,
-                                      "queue",
-                                      .from = {json_object_get(by, "sender")},
-                                      .to = {json_object_get(by, "recipient")},
-                                      .is_approximate = x4_json_flag(preview, "approximate"),
-                                      .unexamined = x4_json_int(preview, "matched") -
-                                                    x4_json_int(preview, "examined")};
 
-    return affected_describe(&affected);
+    return (struct affected){ctl,
+                             "queue",
+                             .from = {json_object_get(by, "sender")},
+                             .to = {json_object_get(by, "recipient")},
+                             .is_approximate = x4_json_flag(preview, "approximate"),
+                             .unexamined = x4_json_int(preview, "matched") -
+                                           x4_json_int(preview, "examined")};
 }
 
 static void show_preview(struct ctl *ctl, json_t *preview, const char *done)
 {
-    json_t *affected = describe_affected(ctl, preview);
+    const struct affected counted = affected_by(ctl, preview);
+    json_t *affected = affected_describe(&counted);
 
     if (ctl->json) {
         json_object_set(preview, "affected", affected);
@@ -84,6 +89,28 @@ static void show_preview(struct ctl *ctl, json_t *preview, const char *done)
     show_counts(json_object_get(json_object_get(preview, "by"), "priority"), "");
     show_counts(json_object_get(preview, "skipped"), "skipped: ");
     affected_show(affected);
+}
+
+/* A refusal is left for the action itself to report. */
+int warn_of_queue_filter(struct ctl *ctl)
+{
+    const char *filter = args_option(&ctl->args, "filter");
+    struct request preview;
+    json_t *body;
+
+    if (!filter || is_blank(filter))
+        return EXIT_DONE;
+    preview = request_begin(ctl, "POST", "/v1/queue/orders?dry-run");
+    preview.is_quiet = true;
+    body = json_pack("{s:s}", "action", args_verb(&ctl->args));
+    put_selection(ctl, body, &preview.status);
+    request_set_json(&preview, body);
+    if (request_send(&preview) && x4_json_int(preview.json, "matched") > 0) {
+        const struct affected affected = affected_by(ctl, preview.json);
+
+        affected_warn(&affected);
+    }
+    return request_end(&preview) == EXIT_NO_DAEMON ? EXIT_NO_DAEMON : EXIT_DONE;
 }
 
 static bool has_ended(const json_t *job)
@@ -133,14 +160,19 @@ static int confirm_job(struct ctl *ctl, const json_t *preview)
 {
     const struct args *args = &ctl->args;
     const long long count = x4_json_int(preview, "matched");
+    const struct affected affected = affected_by(ctl, preview);
 
-    if (count == 0 || !queue_action_needs_confirmation(args))
+    if (count == 0)
         return EXIT_DONE;
+    if (!queue_action_needs_confirmation(args)) {
+        affected_warn(&affected);
+        return EXIT_DONE;
+    }
     JSON_FOR_MEMBER(queue, items, json_object_get(json_object_get(preview, "by"), "connector"))
         print_line(stdout, "Selected %lld item%s in the queue '%s'.", json_integer_value(items),
                    plural_s(json_integer_value(items)),
                    *queue == '/' ? conf_dn_leaf(queue) : queue);
-    affected_show(describe_affected(ctl, preview));
+    affected_show(affected_describe(&affected));
     if (strcmp(args_verb(args), "return") == 0)
         return confirm(args, "Bounce %lld queued item%s?", count, plural_s(count));
     return confirm(args, "Permanently delete %lld queued item%s without a bounce?", count,

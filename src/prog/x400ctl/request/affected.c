@@ -117,3 +117,11 @@ void affected_show(const json_t *description)
     JSON_FOR(warning, json_object_get(description, "warnings"))
         show_warning(out, warning);
 }
+
+void affected_warn(const struct affected *a)
+{
+    const json_t *description = args_option(&a->ctl->args, "filter") ? affected_describe(a) : NULL;
+
+    JSON_FOR(warning, json_object_get(description, "warnings"))
+        show_warning(stderr, warning);
+}

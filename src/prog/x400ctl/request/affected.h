@@ -24,3 +24,6 @@ json_t *affected_describe(const struct affected *a);
 /* Prints a description, which may be NULL. If standard output is read by a script, the description
  * goes to standard error. */
 void affected_show(const json_t *description);
+/* For a command that shows no preview: prints only the warnings about --filter, on standard error.
+ */
+void affected_warn(const struct affected *a);
