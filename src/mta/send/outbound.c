@@ -415,10 +415,10 @@ int mta_out_fingerprint(const struct mta_out *o, uint8_t print[MTA_DIGEST])
 
 /* ---- the result ------------------------------------------------------------------------------ */
 
-static void track_sent(struct mta_out *o, struct store_txn *txn)
+/* Moves the identifier and the recipients from `o` into the record. */
+static struct mta_transfer_record take_record(struct mta_out *o, struct store_txn *txn)
 {
-    const struct mta_tracked t = {
-        .mts_id = o->mts_id, .action = "transfer-out", .recipients = o->recipients};
+    struct mta_transfer_record record = {o->mts_id, o->recipients};
     const struct mts_marking *lost = o->content.dropped ? o->content.dropped : &o->lost;
     json_t *detail = json_pack(
         "{s:s, s:I, s:s*, s:s*}", "connector", o->item->queue->dn, "content-length",
@@ -431,7 +431,10 @@ static void track_sent(struct mta_out *o, struct store_txn *txn)
         json_object_set_new(detail, "unreadable-for-pp", json_true());
         mta_discards_note(o->mta, txn, o->item, o->mts_id);
     }
-    mta_track_recipients(o->mta, txn, &t, detail);
+    record.detail = detail;
+    o->mts_id = NULL;
+    o->recipients = NULL;
+    return record;
 }
 
 /* The time for which the sender has deferred a message is no delay. */
@@ -477,10 +480,8 @@ void mta_out_sent(struct mta_out **out)
               EV_STR("connector", o->item->queue->dn), EV_INT("association", o->association),
               EV_STR("priority", mta_priority_name(o->priority)),
               EV_INT("content-length", o->content.len));
-    if (txn) { /* nobody waits for it, see item_delete.c */
-        track_sent(o, txn);
-        mta_delete_sent(mta, o->item, &txn);
-    }
+    if (txn) /* nobody waits for it, see item_delete.c */
+        mta_delete_sent(mta, o->item, take_record(o, txn), &txn);
     mta_item_drop(mta, &o->item);
     out_free(out);
 }

@@ -57,8 +57,15 @@ extern const struct mta_sweep_ops mta_kept_copies;
 
 /* ---- item_delete.c --------------------------------------------------------------------------- */
 
-/* Deletes a sent item in this transaction, and commits it. If the commit fails, the deletion is
- * retried later. */
-void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct store_txn **txn);
+/* The tracking record of a confirmed transfer. It owns its members. */
+struct mta_transfer_record {
+    char *mts_id;
+    json_t *recipients, *detail;
+};
+
+/* Writes the record and deletes the sent item in this transaction, and commits it. If the commit
+ * fails, both are retried later. Takes ownership of the record. */
+void mta_delete_sent(struct mta *mta, const struct mta_item *item,
+                     struct mta_transfer_record record, struct store_txn **txn);
 void mta_retry_deletes(struct mta *mta);
 void mta_free_deletes(struct mta *mta);
