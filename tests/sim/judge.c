@@ -421,7 +421,12 @@ static bool is_received_again(const struct case_ *c)
         return true;
     SIM_NOTES(n, c->world)
     {
-        if (n->seen != SIM_DUPLICATE || n->id != c->id || n->at < again_ms)
+        if (n->id != c->id || n->at < again_ms)
+            continue;
+        /* The copy was accepted, but may expire before its release; "deserved" judges that. */
+        if (n->seen == SIM_HELD_BY_RULE)
+            return true;
+        if (n->seen != SIM_DUPLICATE)
             continue;
         /* If the first copy is still queued or held, this one is an ordinary duplicate. */
         if (!was_given_up_before(c, n) || would_fail_again(c, n))

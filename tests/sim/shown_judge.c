@@ -28,6 +28,7 @@ struct result {
     int64_t number;      /* in the report */
     int64_t true_number; /* of the letter's recipient that has led to the result */
     bool is_delivery, is_handover;
+    bool is_given_up; /* It has the reason transfer-failure. */
     bool has_list_history;
     bool went_by_1984;
     bool precedes_transfer; /* Its record comes before that of a confirmed transfer. */
@@ -172,6 +173,7 @@ static void add_recorded_result(struct case_ *c, const json_t *detail)
                       .number = x4_json_int(detail, "recipient"),
                       .true_number = x4_json_int(detail, "recipient"),
                       .is_delivery = x4_json_flag(detail, "delivered"),
+                      .is_given_up = x4_json_text_is(detail, "reason", "transfer-failure"),
                       .has_list_history = x4_json_flag(detail, "list-member"),
                       .precedes_transfer = x4_json_flag(detail, "precedes-transfer"),
                   });
@@ -411,7 +413,10 @@ static bool is_misnumbered(const struct case_ *c, const struct recipient *r)
 
     ARRIVED_RESULTS(result, c)
     {
-        if (result->address == r->address && !result->is_handover)
+        /* The report of a delivery would have replaced that of a transfer that was given up. */
+        const bool is_final = !result->is_handover && !result->is_given_up;
+
+        if (result->address == r->address && is_final)
             return false;
         if (result->number == result->true_number || is_named(c, result->address) ||
             is_named(c, result->intended))
