@@ -43,7 +43,9 @@ BOOT = """
 mount --make-rshared /
 mkdir -p /run/resource-agents
 find /usr/{,local/}lib/tmpfiles.d -name x400d.conf -o -name 'postgresql*' | xargs -r systemd-tmpfiles --create
-systemctl start systemd-journald dbus $(find /etc/systemd/system -path '*.target.wants/*' -printf '%f ')
+# Unlike a real boot, systemctl orders a unit only after those that precede it here, as PostgreSQL does x400d.
+systemctl start systemd-journald dbus \\
+    $(find /etc/systemd/system -path '*.target.wants/*' -printf '%f\\n' | sort)
 """
 
 
