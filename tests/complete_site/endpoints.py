@@ -234,6 +234,7 @@ class Folders(Endpoint):
         self.address, self.partners = f'/S={mailbox}/{LOCAL}', partners
         self.finished = set()  # the names of the status files that will not change again
         self.sent = set()  # and of those whose file is no longer waiting
+        self.left_in_folder = set()  # the tokens of files that the application does not collect yet
         self.attempts = 0
 
     def hosts(self):
@@ -267,6 +268,8 @@ class Folders(Endpoint):
 
     def collect(self):
         for path, data in self.files('*/in/*'):
+            if tokens_in(data) & self.left_in_folder:
+                continue
             with contextlib.suppress(OSError):  # The disk may be moving to another node.
                 path.unlink()
                 if path.suffix != '.json':

@@ -30,6 +30,7 @@ class Site:
     address = VIP  # to which partners and terminals connect
     service_address = VIP  # of the console, Postfix and the AFTN circuits
     gateway_option = ''  # for the commands that create a gateway
+    console_settings = ''  # further lines for admin.yaml
     has_second_gateways = True
     partner_class = endpoints.Partner  # of Paris and Berne
     mount_points = {}  # by the device of each shared disk

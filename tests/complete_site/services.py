@@ -37,7 +37,7 @@ def add_notifications(site):
 
 def add_console(site):
     host = site.main_host
-    host.write('/etc/x400d/admin.yaml', f'listen: ["{site.service_address}:8443"]\n')
+    host.write('/etc/x400d/admin.yaml', f'listen: ["{site.service_address}:8443"]\n{site.console_settings}')
     host.shell(guide.block('install', 'The console'), PASSWORD + '\n')
 
 

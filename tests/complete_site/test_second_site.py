@@ -11,6 +11,8 @@ from harness.pacemaker import PATIENCE
 from . import guide
 from .conftest import needs_site
 from .ledger import CONFIRMATION_SECONDS, Kind, Ledger, tokens_in
+from .orders import OrderReview, files_in, mailbox_of_folders, move_to_in
+from .services import PUBLIC_NAME
 from .two_sites import PAGE, PUBLIC, TwoSites
 
 ADDRESS_RULES = {'source-varies', 'source-address', 'virtual-address', 'listen-address', 'gateway-loopback'}
@@ -55,22 +57,25 @@ def check_all_paths(site):
     assert not [alert for alert in open_alerts(site) if alert['rule'] in ADDRESS_RULES]
     for name in 'Paris', 'Berne':
         assert site.hosts_in_details(name) == list(PUBLIC.values())
+    site.branch.wait_until('curl -sf --cacert console.pem '
+                           f'https://{PUBLIC_NAME}:8443/api/v1/mail/openapi.json')
 
 
-def review_restored_files(site):
-    """From now on, the operator passes on those files in restored-in that the application has not had."""
-    folders = site.traffic['folders']
-    collect_as_usual = folders.collect
+def send_an_order_that_stays_uncollected(site):
+    with site.traffic.locks['folders']:
+        order = site.traffic.send('paris', 'folders')
+        site.traffic['folders'].left_in_folder.add(order.token)
+    return order
 
-    def collect():
-        for path, data in folders.files('*/restored-in/*'):
-            path.unlink()
-            is_new = not any(site.ledger.entries[token].arrivals for token in tokens_in(data))
-            if is_new and path.suffix != '.json':
-                folders.record(data)
-        collect_as_usual()
 
-    folders.collect = collect
+def wait_until_in_folder(site, order):
+    wait_for(lambda: order.token in files_in(site, 'in'), 'the order is in its folder', PATIENCE, every=0.3)
+
+
+def leave_an_order_in_the_folder(site):
+    order = send_an_order_that_stays_uncollected(site)
+    wait_until_in_folder(site, order)
+    return order
 
 
 # ---- without a disaster -------------------------------------------------------------------------
@@ -102,17 +107,36 @@ def cut_the_line(site):
     check_all_paths(site)
 
 
+def cancel_a_switch(site):
+    with site.traffic.flowing(dict.fromkeys(site.traffic.endpoints, SLOW_INTERVAL)):
+        site.stop_active_site()
+        site.cancel_switch()
+    site.make_synchronous()
+    check_all_paths(site)
+    assert not loss_events(site)
+
+
 def switch_as_planned(site):
+    """Only the files that were in "in" are set aside, and mail that arrives during the switch is not."""
     traffic = site.traffic
+    site.wait_replication('sync')
     traffic.send_round()
     wait_for(lambda: not traffic['folders'].queued(), 'all files have been sent', PATIENCE)
     with traffic.flowing(dict.fromkeys(traffic.endpoints, SLOW_INTERVAL) | {'folders': None}):
+        order = leave_an_order_in_the_folder(site)
         site.stop_active_site()
+        uncollected = set(files_in(site, 'in'))
+        traffic.send('paris', 'folders')
         site.start_mta()
     site.start_companions()
     for gateway in site.aftn_gateways():
         site.main_host.wait_until(f'x400ctl aftn open --gateway {gateway}')
     site.make_synchronous()
+    set_aside = files_in(site, 'restored-in')
+    assert order.token in set_aside and set(set_aside) == uncollected
+    for path in set_aside.values():
+        move_to_in(path)
+    traffic['folders'].left_in_folder.clear()
     site.relay_old_postfix_queue()
     check_all_paths(site)
     assert not loss_events(site)
@@ -120,28 +144,35 @@ def switch_as_planned(site):
 
 # ---- disasters ----------------------------------------------------------------------------------
 
-def excuse_mail_in_companions(site, reported_before_copy):
-    """Looks at the frozen host. Only a message that is in a service's own storage there may be lost."""
+def make_last_copy(site):
+    site.copy_services()
+    site.main_host.shell('systemctl stop x400-backup-copy.timer x400-backup-copy.service')
+
+
+def excuse_mail_in_companions(site, copied, reported_before_copy):
+    """Looks at the frozen host. Only a message that is in a service's own storage there may be lost, and
+    outside Postfix only if it was sent after the copy had begun. No inbound order is excused."""
     def stored_in(directories):
         found = site.main_host.run(f"grep -D skip -rhoaE 'MAIL-[0-9]{{6}}' {directories}")
         return tokens_in(found.stdout)
 
     frozen = time.time()
     in_postfix = stored_in('/var/spool/postfix')
-    in_folders = stored_in('/var/spool/x400drop/{*/in,*/out,.work/taken,.work/arrived}')
+    in_folders = stored_in('/var/spool/x400drop/{*/out,.work/taken}')
     in_aftn = stored_in('/var/lib/x400aftn*')
     ledger = site.ledger
     for entry in ledger.all():
         source, destination, _ = entry.path
+        losses = MISSING if entry.submitted >= copied else ()
         if entry.token in in_postfix:
             ledger.excuse(entry, [*MISSING, Kind.REPORT_LOST], 'Mail and reports in the queue of Postfix')
             ledger.excuse(entry, [Kind.DUPLICATE], 'that was in transit may arrive twice')
-        if entry.token in in_folders:
-            ledger.excuse(entry, MISSING, 'Files that were still in the folders')
+        if entry.token in in_folders and source == 'folders':
+            ledger.excuse(entry, losses, 'Outbound files that x400d had not yet accepted')
         if entry.token in in_aftn and destination in AFTN:
-            ledger.excuse(entry, MISSING, 'Messages that the gateway had not yet transmitted')
+            ledger.excuse(entry, losses, 'Messages and reports that the gateway had not yet passed on')
             if not entry.arrivals or entry.arrivals[0].time > frozen - CONFIRMATION_SECONDS:
-                ledger.excuse(entry, [Kind.REPORT_LOST], 'Reports that it had not yet passed to x400d')
+                ledger.excuse(entry, [Kind.REPORT_LOST], 'reports that the gateway had not yet passed on')
         if source == 'folders' and entry.token not in reported_before_copy:
             ledger.excuse(entry, [Kind.REPORT_LOST], 'Every change of status')
 
@@ -163,13 +194,37 @@ def agree_on_aftn_numbers(site):
 
 
 def take_over(site):
+    """Returns the operator's review of the orders."""
     assert len(guide.block(PAGE, 'Starting the MTA').splitlines()) <= 3
+    promoted = time.time()
     site.start_mta()
-    site.start_companions()
+    copied = site.start_companions()
     agree_on_aftn_numbers(site)
+    site.traffic['folders'].left_in_folder.clear()
+    review = OrderReview(site, copied, promoted)
+    review.carry_out()
+    return review
+
+
+def let_the_application_process_an_order(site):
+    order = site.traffic.send('paris', 'folders')
+    wait_for(lambda: order.arrivals, 'the application has the order', PATIENCE, every=0.3)
+    return order
+
+
+def leave_an_order_in_the_mailbox(site):
+    """x400drop must not be running."""
+    def has_arrived():
+        return order.token in {site.traffic['paris'].submitted.get(item['mts-id'])
+                               for item in mailbox_of_folders(site)}
+
+    order = send_an_order_that_stays_uncollected(site)
+    wait_for(has_arrived, 'the order is in the mailbox', PATIENCE, every=0.3)
+    return order
 
 
 def lose_the_site_under_traffic(site):
+    """Besides the usual traffic, there is one order at each stage between x400d and the application."""
     traffic, host = site.traffic, site.main_host
     host.shell('x400ctl connector pause Berne')
     traffic.send('console', 'berne')  # Only the replicated store has this message.
@@ -177,23 +232,47 @@ def lose_the_site_under_traffic(site):
     with contextlib.ExitStack() as disaster:
         with traffic.flowing():
             traffic.wait_flowing(paths)
+            copied_and_processed, copied_and_uncollected = (leave_an_order_in_the_folder(site) for _ in 'ab')
+            host.shell('systemctl stop x400drop')
+            fetched_after_the_copy = leave_an_order_in_the_mailbox(site)
             reported = {entry.token for entry in site.ledger.all() if entry.reports}
-            site.copy_services()
+            copied = time.time()
+            make_last_copy(site)
+            host.shell('systemctl start x400drop')
+            wait_until_in_folder(site, fetched_after_the_copy)
+            traffic['folders'].left_in_folder.remove(copied_and_processed.token)
+            processed = let_the_application_process_an_order(site)
+            uncollected = leave_an_order_in_the_folder(site)
             traffic.wait_flowing(paths)
             host.save_journal()
+            host.shell('systemctl kill --signal STOP x400drop')
+            unfetched = leave_an_order_in_the_mailbox(site)
             with traffic.locks['folders']:
                 disaster.enter_context(traffic.crash())
                 (host.machine.group / 'system.slice/cgroup.freeze').write_text('1')
-                excuse_mail_in_companions(site, reported)
+                excuse_mail_in_companions(site, copied, reported)
                 site.lose_active_site()
-        take_over(site)
+        backlog = traffic.send('paris', 'folders')
+        review = take_over(site)
         site.shell('x400ctl connector resume Berne')
         with traffic.flowing(dict.fromkeys(traffic.endpoints, SLOW_INTERVAL)):
             traffic.wait_flowing()
     check_all_paths(site)
     print('excused:', Ledger.problems(site.ledger))
+
+    review.check()
+    assert review.copied >= int(copied)
+    assert {copied_and_uncollected.token, unfetched.token} <= review.moved
+    assert {fetched_after_the_copy.token, uncollected.token} <= review.resent
+    assert {copied_and_processed.token, processed.token} <= review.listed - review.moved - review.resent
+    assert backlog.token not in review.listed
     assert [event['fields']['loss'] for event in loss_events(site)] == ['possible']
     site.shell(guide.quoted(PAGE, 'x400ctl events ack'))
+
+
+def wait_until_the_lost_site_refuses_its_database(site):
+    site.standby.wait_until('journalctl -u x400d | grep "the database is superseded"')
+    assert site.standby.run('x400ctl node ready').returncode != 0
 
 
 def let_the_lost_site_return(site):
@@ -203,7 +282,7 @@ def let_the_lost_site_return(site):
     site.main_host.shell('systemctl restart x400d')
     check_all_paths(site)
     assert unread.arrivals
-    assert site.standby.run('x400ctl node ready').returncode != 0
+    wait_until_the_lost_site_refuses_its_database(site)
     assert 'is not a standby' in site.standby.run(f'x400-backup copy {site.main_host.name}').stderr
     site.rebuild_lost_site()
     site.relay_old_postfix_queue()
@@ -227,9 +306,10 @@ def send_and_poll(site, **cursor):
 
 
 def lose_the_site_while_the_standby_lags(site):
-    """Each client has seen mail that the standby lacks, and must still get all new mail."""
+    """Each client has seen mail that the standby lacks, and must still get all new mail. Returns
+    the message that only the old site has, and the start of the loss."""
     traffic = site.traffic
-    site.copy_services()
+    make_last_copy(site)
     position = site.main_host.shell("runuser -u postgres -- psql -Atc 'SELECT pg_current_wal_lsn()'").strip()
     site.standby.wait_until(
         f'''runuser -u postgres -- psql -Atc "SELECT 1 WHERE pg_last_wal_replay_lsn() >= '{position}'"''')
@@ -239,6 +319,7 @@ def lose_the_site_while_the_standby_lags(site):
         traffic.check()
         last = traffic.send('ann', 'tower')
         [seen] = wait_for(lambda: listed_over_p7(site, 0), 'the terminal lists the message', PATIENCE)
+        wait_for(lambda: traffic.collect('ann') or last.reports, 'the sender has its report', PATIENCE)
         accepted = time.time()
         site.main_host.save_journal()
         site.lose_active_site()
@@ -254,6 +335,19 @@ def lose_the_site_while_the_standby_lags(site):
     send_and_poll(site, after=cursor)
     check_all_paths(site)
     assert not last.arrivals
+    return last, span['from']
+
+
+def recover_mail_from_the_old_site(site, lost, since):
+    host = site.main_host
+    site.power_on_lost_site()
+    wait_until_the_lost_site_refuses_its_database(site)
+    site.disable_lost_site()
+    host.shell(guide.block(PAGE, 'Recovering the old'))
+    host.wait_until('x400ctl --socket /run/x400d/spare --json status')
+    print(host.shell(guide.block(PAGE, 'Recovering the old', {' ann ': ' IUTAZTZX ', 'TIME': since}, 1)))
+    check_all_paths(site)
+    assert lost.arrivals
 
 
 @needs_site('active-active')
@@ -261,13 +355,13 @@ def test_a_second_site_takes_over(tmp_path, same_day):
     site = TwoSites(tmp_path)
     site.ledger = DisasterLedger()
     with site:
-        review_restored_files(site)
         check_all_paths(site)
         site.wait_healthy()
         check_the_packaged_copies(site)
+        cancel_a_switch(site)
         for _ in 'there', 'back':
             switch_as_planned(site)
         cut_the_line(site)
         lose_the_site_under_traffic(site)
         let_the_lost_site_return(site)
-        lose_the_site_while_the_standby_lags(site)
+        recover_mail_from_the_old_site(site, *lose_the_site_while_the_standby_lags(site))

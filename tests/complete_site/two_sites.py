@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The site with a standby in another subnet, set up and operated as docs/guide/second-site.md describes."""
 import contextlib
+import datetime
+import re
 import time
 
 from harness import aftn, netns, pacemaker, postgresql
@@ -30,6 +32,7 @@ class TwoSites(Site):
     """Only SSH and DNS are simulated. The partners and the branch are in the first site's subnet."""
     own_hosts = {'ex1': '192.0.2.1', 'ex2': '198.51.100.1', 'power': pacemaker.HOSTS['power']}
     gateway_option = '--host 127.0.0.1'
+    console_settings = guide.quoted(PAGE, 'names:').replace('mta.example.com', services.PUBLIC_NAME)
 
     # ---- the network ----------------------------------------------------------------------------
 
@@ -96,10 +99,11 @@ class TwoSites(Site):
                    f'{postgresql.PASSWORD}\n' * 2)
         certificate = host.shell('cat /etc/postgresql/*/main/db-ca.pem')
         ActiveActive.install_node(host, certificate, guide.block(PAGE, '1. '))
-        host.shell(guide.block(PAGE, '1. ', number=1))
+        host.shell(guide.block(PAGE, '1. ', {'LONDON': 'IUT-REGION'}, number=1))
         self.service_address = '0.0.0.0'  # The services listen there.
         services.set_up(self)
         self.service_address = self.address
+        self.branch.write('console.pem', host.wait_until('cat /var/lib/x400-admin/certificate.pem'))
 
     def wait_replication(self, state):
         query = guide.quoted(PAGE, PSQL + 'state').strip()
@@ -128,28 +132,37 @@ class TwoSites(Site):
         wait_for(lambda: self.main_host.shell(query) == self.standby.shell(query), 'the standby has all WAL',
                  PATIENCE)
 
+    def cancel_switch(self):
+        self.main_host.shell(guide.block(PAGE, 'Cancelling'))
+
     def start_mta(self):
         self.nodes, self.standby = [self.standby], self.main_host
         self.main_host.shell(guide.block(PAGE, 'Starting the MTA'))
 
     def start_companions(self):
+        """Returns the time of the copy, as the restore shows it."""
         host = self.main_host
         host.wait_until(f'x400ctl node list | grep -E "{self.standby.name}.*(stopped|gone)"')
-        print(host.shell(guide.block(PAGE, 'Starting the companion')))
+        output = host.shell(guide.block(PAGE, 'Starting the companion'))
+        print(output)
         host.shell(f'systemctl enable --now postfix\n{services.JOIN_POSTFIX}')
         self.change_dns()
         self.expire_dead_connections()
+        return datetime.datetime.fromisoformat(re.search(r'backup of (\S+) contains', output)[1]).timestamp()
 
     def relay_old_postfix_queue(self):
         self.standby.shell(guide.block('gateway-move', '3. ', {r'192\.0\.2\.2': self.address}, number=1))
 
     def power_on_lost_site(self):
-        with contextlib.suppress(AssertionError):  # x400d cannot start without its synchronous standby.
+        with contextlib.suppress(AssertionError):  # x400d refuses to start.
             self.standby.power_on()
         self.standby.wait_until('pg_isready -q && echo ready')
 
-    def rebuild_lost_site(self):
+    def disable_lost_site(self):
         self.standby.shell(guide.block(PAGE, 'Rebuilding') + guide.quoted(PAGE, 'rm -f'))
+
+    def rebuild_lost_site(self):
+        self.disable_lost_site()
         self.create_standby()
 
 
