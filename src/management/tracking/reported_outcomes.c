@@ -56,13 +56,13 @@ static int find_reports_on_members(const struct tracked_message *m,
     JSON_FOR_AT(i, detail, m->reports) {
         const char *id = x4_json_text(detail, "report");
 
+        read_destination(m, detail, &reports[i]);
         if (id && reports[i].is_about_member && json_object_set_new(marked, id, json_true()))
             error = X4_ENOMEM;
     }
     JSON_FOR_AT(i, detail, m->reports) {
         if (json_object_get(marked, x4_json_text(detail, "report")))
             reports[i].is_about_member = true;
-        read_destination(m, detail, &reports[i]);
     }
     json_decref(marked);
     return error;
