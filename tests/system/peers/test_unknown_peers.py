@@ -261,6 +261,7 @@ def test_only_mail_that_went_to_pp_is_tracked_as_discarded(link):
     assert not it.discard_alerts()
     it.mta.ctl('set', it.connector, 'extensions=auto')
     elsewhere = it.mta.send(it.here.user('ann'), [it.source.user('tess')], 'x', 'x', '--no-lists')
+    it.mta.wait_event(PERHAPS_DISCARDED, 2)  # Mail from the source would reveal its encoding.
     count = 210  # more than one batch
     it.source.transfer(*(it.source.message([it.to], LABELLED) for _ in range(count)))
     last = it.mta.wait_event(PERHAPS_DISCARDED, count + 2)[-1]['fields']['mts-id']
