@@ -334,7 +334,7 @@ def release() -> Plan:
     packages.reading(*USER_DOCUMENTS, UPGRADE).within(minutes=180)
     seeds = NewSeeds('sim-new-seeds', [f'{OPTIMISED}/tests/sim/x400sim', f'--jobs={min(CORES, 16)}'])
     seeds.needing(optimised).in_idle_time().within(minutes=180)
-    seeds.described('2,000 seeds of each form of the simulator, derived from the commit')
+    seeds.described('2,000 seeds of each form of the simulator, new for each release')
 
     later = long_phases(optimised)
     plan.long = [stage for phase in later for lane in phase for stage in lane]

@@ -16,7 +16,7 @@ import time
 import xml.etree.ElementTree
 from collections.abc import Callable, Iterator, Sequence
 
-from . import catalogue, tree
+from . import catalogue
 from .results import Result, Verdict
 from .tiers import Tiers
 
@@ -169,7 +169,9 @@ class Stage:
 
 
 class NewSeeds(Stage):
-    """Runs the simulator with seeds that are new for each commit, but the same when the stage is repeated."""
+    """Runs the simulator with seeds that are new for each release.
+
+    If they depended on the current commit, any new commit would make a failing seed disappear."""
     RUNS = 2000  # as in "make sim"
     FIRST_SEED = 2_000_000  # above all fixed seeds
 
@@ -178,7 +180,8 @@ class NewSeeds(Stage):
         self.reading()
 
     def commands(self) -> Iterator[list[str]]:
-        first = self.FIRST_SEED + int(tree.head()[:6], 16) * self.RUNS
+        last_release = pathlib.Path('tests/upgrade/last-release').read_text()
+        first = self.FIRST_SEED + int(last_release[:6], 16) * self.RUNS
         for form in '', '--dense', '--cluster':
             yield [*self.command, *form.split(), f'--from={first}', f'--runs={self.RUNS}']
 

@@ -430,11 +430,14 @@ def test_the_real_stages_read_their_own_tests_and_documents(monkeypatch, stage, 
     assert stage.reads(read) and not stage.reads(unread)
 
 
-def test_each_commit_meets_new_simulator_seeds(monkeypatch):
-    def first_seeds(commit):
-        monkeypatch.setattr('testing.tree.head', lambda: commit)
-        commands = plans.release().stage('sim-new-seeds').commands()
-        return [int(command[-2].removeprefix('--from=')) for command in commands]
+def test_each_release_meets_new_simulator_seeds(monkeypatch, tmp_path):
+    def first_seeds(last_release):
+        (tmp_path / 'tests/upgrade/last-release').write_text(f'{last_release}\n')
+        return [int(command[-2].removeprefix('--from=')) for command in stage.commands()]
 
+    monkeypatch.chdir(ROOT)
+    stage = plans.release().stage('sim-new-seeds')
+    (tmp_path / 'tests/upgrade').mkdir(parents=True)
+    monkeypatch.chdir(tmp_path)
     assert first_seeds('000000aa') == [2_000_000] * 3
     assert first_seeds('000001aa') == [2_002_000] * 3
