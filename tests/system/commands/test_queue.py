@@ -35,7 +35,7 @@ def full(world):
                 '--priority', PRIORITIES[i % 3])
     for _ in range(3):
         mta.send(here.user('ann'), [rome.user('eva')])
-    mta.wait_event(289)
+    wait_for(lambda: mta.ctl('events', '--filter', 'number:289'), 'the store has the failure')
     return mta, paris, rome
 
 

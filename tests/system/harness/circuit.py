@@ -56,9 +56,12 @@ class Circuit(contextlib.ExitStack):
         self.tester = self.testers[0]
         for tester in self.testers:
             self.callback(tester.server.close)
-        # No test must meet midnight or a channel check by chance, so it is a minute past an hour.
+        # No test must meet midnight or a channel check by chance, so it is a minute past an hour. That hour
+        # is not the last of the day, because some tests let more than an hour pass.
         self.calendar = Calendar(directory / 'calendar')
-        self.calendar.advance(60 - self.calendar.now() % 3600 + 3600 * (self.calendar.now() % 86400 < 3600))
+        time_of_day = self.calendar.now() % 86400
+        hour = min(max(time_of_day // 3600, 1), 22)
+        self.calendar.advance(hour * 3600 + 60 - time_of_day)
         self.mta = self.gateway = self.centre = self.to_mta = self.to_gateway = None
         self.gate = Place('G1', **where)
 

@@ -107,15 +107,19 @@ def test_applications_that_share_a_mailbox_do_not_replace_each_other(s, console)
 
 
 def test_a_client_with_a_cursor_is_notified_only_when_it_stops(s, console):
+    def deliver(total):
+        s.paris.send([s.mta.place.user('ann')])
+        wait_for(lambda: len(erp.ids()) == total, 'the message is delivered')
+
     erp = application(s, console, 'erp', 365)
     s.mta.ctl('set', 'ann', 'collect-alarm=24h')
-    s.paris.send([s.mta.place.user('ann')])
+    deliver(total=1)
     cursor = erp.get('inbox')['next']
     assert erp.ids(after=cursor) == []
     s.expect()
     s.mta.restart()
     s.expect(after=2 * DAY)
-    s.paris.send([s.mta.place.user('ann')])
+    deliver(total=2)
     cursor = erp.get('inbox', after=cursor)['next']  # It crashes before it has processed this page.
     s.expect('uncollected warning', after=DAY)
     assert erp.ids(after=cursor) == [] and len(erp.ids()) == 2
