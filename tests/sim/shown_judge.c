@@ -81,6 +81,7 @@ static void read_journal(const struct case_ *c, struct recipient *r)
 {
     const bool is_probe = sim_get(c->letter->entry, "probe") != 0;
     const bool by_address = c->has_lists || r->is_list;
+    int node_in_doubt = 0; /* has answered the probe, but may not have stored the answer */
 
     SIM_NOTES(n, c->world)
     {
@@ -91,11 +92,17 @@ static void read_journal(const struct case_ *c, struct recipient *r)
         if (by_address ? n->address != r->address : n->recipient != r->number)
             continue;
         r->was_stopped |= is_order || n->seen == SIM_GIVEN_UP;
-        if (n->seen == SIM_EXPANDED || (n->seen == SIM_SERVED && is_probe))
+        if (n->seen == SIM_SERVED && is_probe && n->is_in_doubt)
+            node_in_doubt = n->node;
+        else if (n->seen == SIM_EXPANDED || (n->seen == SIM_SERVED && is_probe))
             r->has_it = true;
+        /* With a stored answer, that MTA would have discarded the next copy as a duplicate. */
+        if (n->seen == SIM_GIVEN_UP && n->node == node_in_doubt && !n->is_in_doubt)
+            node_in_doubt = 0;
         if (n->seen == SIM_EXPANDED || n->seen == SIM_SERVED)
             r->has_it_here |= n->node == c->node->number && !n->is_in_doubt;
     }
+    r->has_it |= node_in_doubt != 0;
 }
 
 static struct recipient truth_by_address(const struct case_ *c, int address)
