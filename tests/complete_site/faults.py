@@ -63,12 +63,13 @@ def connect(partner, password):
         client.release()
 
 
-def wait_reported(site, cause):
-    def is_reported():
-        gateways = site.service_host().get('/v1/gateways')
-        return any(fault['cause'] == cause for gateway in gateways for fault in gateway.get('faults', ()))
+def is_reported(site, cause):
+    gateways = site.service_host().get('/v1/gateways')
+    return any(fault['cause'] == cause for gateway in gateways for fault in gateway.get('faults', ()))
 
-    wait_for(is_reported, f'a gateway reports the cause "{cause}"', PATIENCE, every=0.5)
+
+def wait_reported(site, cause):
+    wait_for(lambda: is_reported(site, cause), f'a gateway reports the cause "{cause}"', PATIENCE, every=0.5)
 
 
 def stopped(site, unit, part):
@@ -231,9 +232,12 @@ def x400gw_postfix_is_away(site):
 
 @row('gateway-blocked', 'Internet', beside='x400gw_postfix_is_away')
 def x400gw_socket_is_removed(site):
+    """The gateway checks its sockets in real time."""
     site.service_host().shell('mv /run/x400gw/lmtp{,.moved}')
+    wait_reported(site, 'sockets')
     yield
     site.service_host().shell('mv /run/x400gw/lmtp{.moved,}; postqueue -f || true')
+    wait_for(lambda: not is_reported(site, 'sockets'), 'the gateway finds its socket', PATIENCE, every=0.5)
 
 
 @row('gateway-stopped', 'Internet', beside='x400gw_postfix_is_away')

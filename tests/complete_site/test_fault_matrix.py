@@ -32,7 +32,7 @@ def healthy_site(shared_site):
     if site.now() % DAY > 20 * HOUR:  # An AFTN outage over midnight opens a case, which is a second fault.
         site.advance_to((site.now() // DAY + 1) * DAY + 30 * MINUTE)  # after the day's first check
     site.expected_rules.clear()
-    assert site.alerts() == [], 'an earlier row has left a fault behind'
+    wait_without_alerts(site)  # An earlier row may have left a fault behind.
     yield site
     site.traffic.check()
 
