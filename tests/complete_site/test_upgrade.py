@@ -25,7 +25,10 @@ def check_release_notes(host):
     """Fails if the notes gain a step, so that a required step is added to these tests too."""
     notes = host.shell(INSTALL_NEW_PACKAGES + guide.quoted('backup', 'dpkg-deb'))
     steps = re.search(r'^### Before you upgrade\n(.*?)^#', notes, re.S | re.M)[1]
-    assert re.findall('`(.*?)`', steps) == ['x400-backup save', KEEPALIVED_STEP, 'global_defs']
+    followed = ['x400-backup save', KEEPALIVED_STEP, 'global_defs']
+    # No test upgrades a second site, but test_second_site.py sets one up with these settings.
+    for_second_site = ['store', 'copy.conf', 'pg_hba.conf']
+    assert re.findall('`(.*?)`', steps) == followed + for_second_site
     for package in *PACKAGES, 'x400drop':
         assert notes == host.shell(f'dpkg-deb --fsys-tarfile {NEW}/{package}_*.deb | '
                                    f'tar -xO ./usr/share/doc/{package}/NEWS.md')
