@@ -102,7 +102,9 @@ class Recording:
 
 
 def dissect(path, connections, display_filter, names, between_values=','):
-    ports = [f'-dtcp.port=={port},tpkt' for port in {one.port for one in connections}]
+    """The source ports are named too. Otherwise tshark would take SMTP from port 57000 for IRC."""
+    used = {end[1] for one in connections for end in (one.call.source, one.call.destination)}
+    ports = [f'-dtcp.port=={port},tpkt' for port in used]
     done = subprocess.run(['tshark', '-n', '-r', path, *ports, '-Y', display_filter, '-Tfields',
                            f'-Eaggregator={between_values}', *(f'-e{name}' for name in names)],
                           capture_output=True, text=True, timeout=HANGS, check=True)
