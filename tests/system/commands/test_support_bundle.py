@@ -263,6 +263,7 @@ def test_a_misplaced_secret_is_not_quoted(tmp_path, lines, said):
 
 
 def test_a_hung_daemon_does_not_hang_the_command(mta, tmp_path):
+    mta.wait_logged()
     with mta.paused():
         files, result = bundle(mta, tmp_path / 'bundle.tar')
     assert not result['daemon-answered'] and STARTED in files['logs/node-1.jsonl']
