@@ -29,8 +29,7 @@ from measure import KIB, MIB
 
 STOPPED_CLOCK = pathlib.Path(__file__).with_name('stopped_clock.c')
 # To accept the cost of a change, raise the job's value and give the reason. Reset it after the next release.
-# An import now checks whether its new aliases divert existing mail, for at most 500 of them.
-ALLOWED_GROWTH = {'relay-1KiB': 0.03, 'relay-1MiB': 0.03, 'import': 0.06, 'start': 0.03}
+ALLOWED_GROWTH = {'relay-1KiB': 0.03, 'relay-1MiB': 0.03, 'import': 0.03, 'start': 0.03}
 RELAYED = {KIB: 150, MIB: 6}  # messages of each size
 QUEUED, MAILBOXES = 30000, 500
 PORTION = 32 * KIB

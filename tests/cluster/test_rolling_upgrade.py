@@ -22,8 +22,8 @@ CANNOT_START, NOT_FOLLOWED = 20059, 20651
 PROGRAM, MODULE = X400D.relative_to(BUILD), 'src/store/postgresql/x400d-postgresql.so'
 # Each is an object and a setting from src/management/common/new_attributes.c. The last release has
 # RELEASED_ATTRIBUTE, and lacks NEW_ATTRIBUTE, which is None until a class gets its first new attribute.
-RELEASED_ATTRIBUTE = '--class', 'server', 'cluster', 'backup-routes=equally-specific'
-NEW_ATTRIBUTE = '--class', 'gateway', 'Internet', 'rewrite-senders=true'
+RELEASED_ATTRIBUTE = '--class', 'gateway', 'Internet', 'rewrite-senders=true'
+NEW_ATTRIBUTE = None
 
 
 @pytest.fixture(params=['next schema', pytest.param('last release', marks=pytest.mark.mixed_versions)])

@@ -9,11 +9,10 @@ import pytest
 
 from . import guide
 from .conftest import needs_site
-from .forms import INSTALL_NEW_PACKAGES, PACKAGES, ActiveActive, SingleHost
+from .forms import INSTALL_NEW_PACKAGES, PACKAGES, SingleHost
 from .hosts import SHARED
 
 NEW, OLD = f'{SHARED}/packages', f'{SHARED}/packages/old'
-KEEPALIVED_STEP = 'vrrp_higher_prio_send_advert true'
 
 
 @pytest.fixture(scope='session', autouse=True)
@@ -25,10 +24,7 @@ def check_release_notes(host):
     """Fails if the notes gain a step, so that a required step is added to these tests too."""
     notes = host.shell(INSTALL_NEW_PACKAGES + guide.quoted('backup', 'dpkg-deb'))
     steps = re.search(r'^### Before you upgrade\n(.*?)^#', notes, re.S | re.M)[1]
-    followed = ['x400-backup save', KEEPALIVED_STEP, 'global_defs']
-    # No test upgrades a second site, but test_second_site.py sets one up with these settings.
-    for_second_site = ['store', 'copy.conf', 'pg_hba.conf']
-    assert re.findall('`(.*?)`', steps) == followed + for_second_site
+    assert re.findall('`(.*?)`', steps) == ['x400-backup save']
     for package in *PACKAGES, 'x400drop':
         assert notes == host.shell(f'dpkg-deb --fsys-tarfile {NEW}/{package}_*.deb | '
                                    f'tar -xO ./usr/share/doc/{package}/NEWS.md')
@@ -84,19 +80,8 @@ def change_under_traffic(site, change, packages):
     site.wait_healthy()
 
 
-def update_keepalived(site):
-    for node in site.nodes:
-        node.edit('/etc/keepalived/keepalived.conf', {'global_defs {': f'global_defs {{\n{KEEPALIVED_STEP}'})
-        node.shell('systemctl reload keepalived')
-        node.wait_until("journalctl -t Keepalived_vrrp | grep Reloading")
-
-
 def upgrade(site):
     def upgrade_all_hosts(after_each_step):
-        if isinstance(site, ActiveActive):
-            update_keepalived(site)
-            after_each_step()
-            assert not [node for node in site.nodes if 'Unknown keyword' in node.shell('journalctl')]
         site.upgrade(after_each_step)
         site.branch.shell(f'{INSTALL_NEW_PACKAGES}apt install --only-upgrade --no-remove ./*.deb')
         check_version([site.branch], NEW)
