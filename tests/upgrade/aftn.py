@@ -2,7 +2,7 @@
 """The states of two x400aftn in the midst of their work, together with the store of their MTA.
 
 G1 has a line with ACK and most of the traffic, and was stopped in order. G2 has folders for a line, and was
-killed, so that its state is partly in SQLite's log."""
+killed, so that its state is partly in SQLite's log. Earlier, it was restored from a backup."""
 import contextlib
 import itertools
 import json
@@ -13,21 +13,21 @@ import subprocess
 
 from harness import journal
 from harness.aftn import CHECK, Message, service
-from harness.amhs import Land, outward
+from harness.amhs import Land, address, outward
 from harness.api import Api
 from harness.circuit import Circuit
 from harness.console import trust
 from harness.mta import wait_for
 from harness.site import Place
 from aftn.test_aftn_link import ignore
-from upgrade import clock, recording
+from upgrade import clock, recording, results
 from upgrade.recording import NOWHERE
 from upgrade.store import OPERATOR
 
 TABLES = {'journal', 'channel', 'queue', 'plans', "plans WHERE rejected_addressees != ''", 'parts', 'cases',
           'cases WHERE closed_ms', 'memos', 'distress', 'postponed', 'edition_pages',
           *(f"kept WHERE kind = '{k}'"
-            for k in ('settings', 'seal', 'tallies', 'silent', 'counted', 'order', 'clock'))}
+            for k in ('settings', 'seal', 'tallies', 'silent', 'counted', 'order', 'clock', 'file-names'))}
 BLOCK = 512  # entries, which are enough to get into the text index
 
 # These have passed, and may still be answered.
@@ -117,6 +117,26 @@ def position(x, gateway='G1'):
 
 # ---- filling ---------------------------------------------------------------------------------------
 
+def next_file_name(x):
+    """Has G2 write a file for its centre."""
+    x.mta.ctl('aftn', 'write', '--text', 'SVC WHAT IS MY NAME', '--force', '--gateway', 'G2')
+    assert x.second_centre.texts() == ['SVC WHAT IS MY NAME']
+    return x.second_centre.collected_names[-1]
+
+
+def restore_second(x):
+    """After a restore, the names of the files jump ahead."""
+    backup = x.directory / 'G2.backup'
+    assert x.second.run('--backup', backup) == (0, '')
+    x.second.stop()
+    shutil.rmtree(x.second.state)
+    assert x.second.run('--restore', backup)[0] == 0
+    x.second.start()
+    wait_for(lambda: x.ask('/v1/aftn/cases', 'G2')['items'], 'G2 closes its channel')
+    x.mta.ctl('aftn', 'open', '--gateway', 'G2')
+    return {'file-name': next_file_name(x)}
+
+
 def pass_traffic(x):
     """Channel checks then fill the first block of the journal."""
     x.centre.send(INWARD)
@@ -148,6 +168,9 @@ def make_cases(x):
     x.tester.wait()
     x.case('rejected')
     del x.centre.keep
+    bounce = results.report('forgotten', address('BAAAFTAA'), address('AAAAMHAA'), results.UNKNOWN_NAME)
+    x.tester.transfer(bounce)
+    x.case('misrouted')
 
 
 def let_distress_lapse(x):
@@ -220,7 +243,8 @@ def record(world, out):
         for daemon in x.mta, x.gateway, x.second:
             daemon.start()
         x.cases()
-        facts = pass_traffic(x)
+        facts = restore_second(x)
+        facts |= pass_traffic(x)
         make_cases(x)
         let_distress_lapse(x)
         facts |= await_acknowledgements(x)

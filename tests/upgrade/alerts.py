@@ -4,7 +4,9 @@
     ann  has a token that was presented only after it had expired
     bob  has an application that keeps its entries, and whose cursor has passed the only entry
     cy   gets copies from a mail rule, and is disabled
-    dan  has two messages that a rule holds; an operator has acknowledged the alert before the second came"""
+    dan  has two messages that a rule holds; an operator has acknowledged the alert before the second came
+
+The last copy to the standby host has failed, but no copy is overdue until another day has passed."""
 from harness.api import Api
 from harness.application import Application
 from harness.mta import wait_for
@@ -13,6 +15,7 @@ from upgrade.monitoring import ANN, DAY, LONDON, MINUTE, wait_for_alerts
 
 HOUR = 60 * MINUTE
 RULES = {'token', 'rule-copies', 'held'}
+COPY_FAILURE = 'the standby host is full'
 
 
 def create_token(mta, calendar, mailbox, seconds):
@@ -64,6 +67,7 @@ def record(world, out):
     present_an_expired_token(mta, calendar)
     fail_copies(mta)
     hold_after_an_acknowledgement(mta, calendar)
+    mta.ctl('backup', '-', '--copy-alarm', '1d', '--failed', COPY_FAILURE)
     facts = {'alerts': wait_for_alerts(mta, calendar, RULES)}
     mta.stop()
     recording.pack(mta.store, out / 'alerts.tar.xz')

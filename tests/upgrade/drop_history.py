@@ -1,27 +1,32 @@
 # SPDX-License-Identifier: Apache-2.0
 """The folders of an x400drop that keeps delivered files and holds repeated ones, together with the store of
 its MTA. The address of the partner "self" is that of our own mailbox, so each file also arrives in "in". The
-partner "quiet" sends no delivery reports, and has a file whose fate is uncertain."""
+partner "quiet" sends no delivery reports, and has a file whose fate is uncertain. The partner "carl" has
+a file for each result in REPORTED, and a bounce that matches no file."""
 import contextlib
 import json
 import os
 import shutil
+import subprocess
 
 from harness.drop import SAFE, Drop, edifact, x12
 from harness.mta import wait_for
-from harness.site import site
-from upgrade import clock, recording
-from upgrade.drop import LONDON, PARTNERS, leave_uncertain, put
+from harness.p1server import P1Server
+from harness.site import Place, site
+from upgrade import clock, recording, results
+from upgrade.drop import LONDON, PARIS, PARTNERS, from_carl, leave_uncertain, put
 
 DAY = 86400
 FILES = {'old': edifact(1), 'orders': edifact(2) + edifact(3), 'resent': x12(4), 'withdrawn': edifact(5),
          'invoice': b"UNB+UNOC:3+A+B+301224:0900+6'UNH+1+INVOIC:D:96A:UN'BGM+380+R-17+9'UNT+3+1'UNZ+1+6'"}
 HELD = {'repeated': FILES['orders'], 'leftover.bak': edifact(7)}
 UNCERTAIN = edifact(9)
+REPORTED = {'handed-over': edifact(10), 'bounced': edifact(11), 'expired': edifact(12)}
 
 
 def new_drop(mta):
-    partners = {'self': {'addresses': [LONDON.user('edi')], 'send-as': 'file'}, 'quiet': PARTNERS['quiet']}
+    partners = {'self': {'addresses': [LONDON.user('edi')], 'send-as': 'file'}, 'quiet': PARTNERS['quiet'],
+                'carl': PARTNERS['carl']}
     return Drop(mta, 'edi', partners, **SAFE)
 
 
@@ -59,12 +64,39 @@ def resend(drop, name):
     assert status == 0, said
 
 
+def report(mta, mts_id, result):
+    from_carl(mta, results.report(mts_id, LONDON.user('edi'), PARTNERS['carl'], result))
+
+
+def report_on_file(mta, drop, name, result):
+    """Returns the status of the file after that report."""
+    [status] = drop.statuses('carl', name)
+    report(mta, status['mts-id'], result)
+    return wait_for(lambda: [new for new in drop.once().statuses('carl', name) if new != status], name)[0]
+
+
+def send_to_carl(mta, drop):
+    paris, taken = Place(PARIS.name, PARIS.address, country=PARIS.country), []
+    with contextlib.closing(P1Server(paris, taken.append)):
+        mta.ctl('set', 'to paris', f'remote-port={paris.port}')
+        for name, octets in REPORTED.items():
+            put(drop, 'carl', name, octets)
+        drop.once()
+        mta.wait_idle()
+        mta.ctl('set', 'to paris', f'remote-port={recording.NOWHERE}')
+    assert report_on_file(mta, drop, 'handed-over', results.handed_over())['handover']
+    assert report_on_file(mta, drop, 'bounced', results.UNKNOWN_NAME)['resend-safe']
+    assert 'resend-safe' not in report_on_file(mta, drop, 'expired', results.EXPIRED)
+    report(mta, 'forgotten', results.UNKNOWN_NAME)
+    wait_for(lambda: list(drop.once().folders.glob('carl/bounces/*')), 'the bounce is saved')
+
+
 def csv_columns(drop):
     return drop.run('find', '--csv')[1].splitlines()[0].split(',')
 
 
 def record(world, out):
-    mta = world.mta(LONDON, site(LONDON, users=['edi', 'cy'], stack={'port': 0})).start()
+    mta = world.mta(LONDON, site(LONDON, [PARIS], ['edi', 'cy'], stack={'port': 0})).start()
     drop = new_drop(mta)
     leave_uncertain(drop, UNCERTAIN)
     outlast_the_status_file(drop)
@@ -72,6 +104,7 @@ def record(world, out):
     resend(drop, 'resent')
     assert exchange(drop) == [FILES['resent']]
     withdraw(mta, drop)
+    send_to_carl(mta, drop)
     for name, octets in HELD.items():
         put(drop, 'self', name, octets)
     assert not exchange(drop)
@@ -96,12 +129,31 @@ def point_notes_at_unpacked_files(folders):
         path.rename(path.with_name(f'note {inode} {version}'))
 
 
+def identity(path):
+    return subprocess.check_output(['stat', '-c', '%i %.9W', path], text=True).strip()
+
+
+def point_attempts_at_unpacked_files(folders):
+    """A failed file is identified by its inode number and creation time, and so are the folders. x400drop
+    would otherwise treat the unpacked folders as a copy, in which identities prove nothing."""
+    for path in folders.glob('.work/repeats/*-*'):
+        about, attempts = path.stat(), json.loads(path.read_text() or '[]')
+        identified = [attempt for attempt in attempts if 'identity' in attempt]
+        for attempt in identified:
+            attempt.update(identity=identity(folders / attempt['file']), folders=identity(folders / '.work'))
+        if identified:
+            path.write_text(json.dumps(attempts))
+            os.utime(path, ns=(about.st_atime_ns, about.st_mtime_ns))
+
+
 @contextlib.contextmanager
 def opened(world, release):
-    """Yields a Drop over the recorded folders, and the facts. x400d runs."""
+    """Yields the running MTA, a Drop over the recorded folders, and the facts."""
     was, kept = recording.read(release / 'drop-history.json'), world.directory / 'drop-history'
     recording.unpack(release / 'drop-history.tar.xz', world.directory)
     with clock.set_to(was['made-ms']):
-        drop = new_drop(world.mta(LONDON, site(LONDON), store=kept / 'store').start())
+        mta = world.mta(LONDON, site(LONDON), store=kept / 'store').start()
+        drop = new_drop(mta)
         point_notes_at_unpacked_files((kept / 'folders').rename(drop.folders))
-        yield drop, was
+        point_attempts_at_unpacked_files(drop.folders)
+        yield mta, drop, was

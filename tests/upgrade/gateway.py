@@ -4,20 +4,22 @@ import contextlib
 import email
 import email.utils
 import re
+import uuid
 
 from harness import apdu
 from harness.crossing import SENDER, Crossing
-from harness.gateway import DOMAIN
+from harness.gateway import CONFIGURED, DOMAIN
 from harness.mta import wait_for
 from harness.p1client import P1Error
 from harness.p1server import P1Server
 from harness.site import Place, connector
 from harness.steps import hang_up
-from upgrade import clock, recording
+from upgrade import clock, recording, results
 
 DEFERRED = 20522  # event number
 ZOE = 'zoe@example.org'
 LONG_NAME = '/G=Maximiliane/S=Featherstonehaugh/OU1=Purchasing/O=Test/PRMD=LONDON/ADMD= /C=GB/'
+SPACED_NAME = '/G=Jan/S=van Dijk/O=Test/PRMD=LONDON/ADMD= /C=GB/'
 LONG_ID = f'<{"a-long-identifier." * 5}1@example.org>'  # an IPM identifier has 64 characters
 ROOT_ID, WAITING_ID, ENVID = '<first@example.org>', '<waiting@example.org>', 'order-17'
 
@@ -33,11 +35,12 @@ def post(x, sender, recipient, mail, options=()):
         client.sendmail(sender, [recipient], mail, options)
 
 
-def notice(sent, text='It has failed.'):
+def notice(sent, text='It has failed.', action='failed'):
     """Of the mail server, about what to_internet() gave."""
+    status = '5.1.1' if action == 'failed' else '2.0.0'
     parts = {'text/plain': text + '\r\n',
              'message/delivery-status': 'Reporting-MTA: dns; mail.example.org\r\n\r\n'
-             f'Final-Recipient: rfc822; {SENDER}\r\nAction: failed\r\nStatus: 5.1.1\r\n',
+             f'Final-Recipient: rfc822; {SENDER}\r\nAction: {action}\r\nStatus: {status}\r\n',
              'text/rfc822-headers': sent['header'] + '\r\n'}
     body = ''.join(f'--b\r\nContent-Type: {kind}\r\n\r\n{text}\r\n' for kind, text in parts.items())
     kind = 'Content-Type: multipart/report; report-type=delivery-status; boundary=b\r\n'
@@ -45,9 +48,11 @@ def notice(sent, text='It has failed.'):
 
 
 def prepare(x):
-    """A mailbox whose address is too long for the Internet; and nothing is repeated by itself."""
+    """Mailboxes whose addresses are too long for the Internet, or would need quotes there; and nothing is
+    repeated by itself."""
     file = x.mta.directory / 'max.yaml'
-    recording.write(file, {'objects': {x.here.mailbox('max'): {'addresses': [LONG_NAME]}}})
+    recording.write(file, {'objects': {x.here.mailbox('max'): {'addresses': [LONG_NAME]},
+                                       x.here.mailbox('jan'): {'addresses': [SPACED_NAME]}}})
     x.mta.ctl('apply', file)
     x.mta.ctl('set', 'to gate', 'transfer-interval=3600', 'open-interval=3600', 'recovery-timeout=3600')
     return x
@@ -72,9 +77,9 @@ def transfer(x, octets):
         client.release()
 
 
-def to_internet(x):
+def to_internet(x, sender=LONG_NAME):
     """The mail server takes a message, and may still report on it."""
-    mts_id = x.mta.send(LONG_NAME, [x.x400('eve')], 'from a long name', 'hello\r\n', '--report', 'delivery')
+    mts_id = x.mta.send(sender, [x.x400('eve')], 'from a long name', 'hello\r\n', '--report', 'delivery')
     x.mta.wait_idle()
     mail = x.server.mails[-1]
     header = bytes(mail.data).partition(b'\r\n\r\n')[0].decode()
@@ -88,6 +93,54 @@ def reported(x):
     post(x, '', sent['short-address'], notice(sent))
     x.mta.wait_reports('max', 1)
     return sent
+
+
+def rewrite_senders(x):
+    before = len(x.gateway.events(CONFIGURED))
+    x.mta.ctl('set', '--class', 'gateway', 'Internet', 'rewrite-senders=true')
+    x.gateway.wait_event(CONFIGURED, before + 1)
+
+
+def handed_over(x):
+    """The mail server has relayed a message from Jan to a system that confirms nothing."""
+    sent = to_internet(x, SPACED_NAME)
+    post(x, '', sent['short-address'], notice(sent, 'It was relayed.', 'relayed'))
+    x.mta.wait_reports('jan', 1)
+    return sent
+
+
+def send_content(x, content):
+    """Returns the mail that the gateway makes of a new message with this content."""
+    eve = on_the_wire(x, 'eve')
+    transfer(x, apdu.message(SPACED_NAME, [eve], uuid.uuid4().hex, content, when=clock.now()))
+    return email.message_from_bytes(x.server.mails[-1].data)
+
+
+def order(text):
+    """All these contents have the same IPM identifier."""
+    return apdu.ipm(SPACED_NAME, [SPACED_NAME], 'order', text)
+
+
+def reuse_an_identifier(x):
+    plain, tagged = (send_content(x, order(text))['Message-ID'].strip() for text in (b'first', b'second'))
+    assert plain != tagged
+    return {'plain': plain, 'tagged': tagged}
+
+
+def report_on_mail(x, mts_id, user, result):
+    """The mail is that of half_delivered()."""
+    number = ['dora', 'ed'].index(user) + 1
+    transfer(x, results.report(mts_id, on_the_wire(x, 'eve'), x.here.user(user), result, number))
+
+
+def half_delivered(x):
+    """Of the two recipients of a mail, only Dora is reported as delivered. Returns the MTS identifier."""
+    for user in 'dora', 'ed':
+        x.mta.ctl('add', 'mailbox', user, '--address', x.here.user(user))
+    assert x.codes(letter('for two users').encode(), ['dora', 'ed']) == ['250 2.0.0'] * 2
+    [entry] = x.mta.wait_messages('dora', 1)
+    report_on_mail(x, entry['mts-id'], 'dora', results.delivered())
+    return entry['mts-id']
 
 
 def from_internet(x):
@@ -144,8 +197,10 @@ def returned(x):
 def record(world, out):
     with contextlib.ExitStack() as stack:
         x = prepare(Crossing(world, stack, {'rate-limit': 100}, tapped=True))
-        facts = {'outbound': to_internet(x), 'reported': reported(x), 'inbound': from_internet(x),
-                 'half': half_passed_on(x), 'unacknowledged': unacknowledged(x)}
+        rewrite_senders(x)
+        facts = {'outbound': to_internet(x), 'reported': reported(x), 'handed-over': handed_over(x),
+                 'reused': reuse_an_identifier(x), 'half-delivered': half_delivered(x),
+                 'inbound': from_internet(x), 'half': half_passed_on(x), 'unacknowledged': unacknowledged(x)}
         transfer(x, b'\xa0\x05\x31\x03\x02\x01\x07')
         wait_for(lambda: list(x.gateway.state.glob('quarantine/*')), 'the APDU is in the quarantine')
         on_its_way(x)

@@ -4,6 +4,7 @@ the stores of its MTA. Each state has an open case that lists messages in doubt,
 
     silence       The centre's channel check is missing.
     not-received  The last number that the centre has received is overdue.
+    looped-line   The line has returned a message.
     in-doubt      A connection on probation has failed after it carried an operator's message. A distress
                   message has been sent on the next connection, and is therefore still in the MTA."""
 import contextlib
@@ -12,6 +13,7 @@ from harness.aftn import CHECK, Message
 from harness.amhs import outward
 from harness.mta import wait_for
 from aftn.test_aftn_last_received import MINUTE, listed, say
+from aftn.test_aftn_looped_line import Loop
 from aftn.test_half_working_circuits import DEFERRED, Site
 from upgrade import aftn, clock, probation
 
@@ -52,6 +54,7 @@ def lose_messages(x):
         x.file(message)
     wait_for(lambda: len(discarded) == len(LOST), 'the messages are lost')
     x.mta.wait_idle()
+    wait_confirmed(x)  # A message that is still unconfirmed cannot be overdue.
     return discarded
 
 
@@ -78,6 +81,20 @@ def record_not_received(world, out):
         say(x, COMPLAINT)
         wait_confirmed(x)
         kill_and_record(x, out, 'not-received')
+
+
+def record_looped_line(world, out):
+    with started(world) as x:
+        x.file(RECEIVED)
+        assert x.centre.take() == [RECEIVED]
+        say(x, CHECK)
+        x.calendar.advance(MINUTE)
+        Loop(x)
+        x.file(LOST[0])
+        x.case('looped-line')
+        x.mta.wait_idle()
+        wait_confirmed(x)
+        kill_and_record(x, out, 'looped-line')
 
 
 def record_in_doubt(world, out):

@@ -4,8 +4,9 @@
 
 CHECKOUT is a checkout of that release, built in its directory "build". Run it as root.
 The parts are sqlite, postgresql, promotion, killed, console, gateway, in-flight, aftn, unconfirmed,
-probation, silence, not-received, in-doubt, distress-alarms, swim, swim-targets, drop, drop-history, provider,
-monitoring, alerts, reports, site-backup and interface. The default is all."""
+probation, silence, not-received, looped-line, in-doubt, distress-alarms, swim, swim-targets, drop,
+drop-history, drop-restored, provider, monitoring, alerts, reports, loops, site-backup and interface.
+The default is all."""
 import calendar
 import os
 import pathlib
@@ -27,9 +28,9 @@ def record(checkout, wanted):
     sys.path[0:1] = [str(HERE.parent), str(HERE.parent / 'system')]
     from conftest import World
     from harness.mta import X400D
-    from upgrade import (aftn, alerts, clock, console, distress_alarms, drop, drop_history, gateway,
-                         in_flight, interface, killed, monitoring, outages, probation, promotion, provider,
-                         reports, site_backup, store, swim, swim_targets, unconfirmed)
+    from upgrade import (aftn, alerts, clock, console, distress_alarms, drop, drop_history, drop_restored,
+                         gateway, in_flight, interface, killed, loops, monitoring, outages, probation,
+                         promotion, provider, reports, site_backup, store, swim, swim_targets, unconfirmed)
 
     out = HERE / subprocess.check_output([X400D, '--version'], text=True).split()[1].partition('~')[0]
     out.mkdir(exist_ok=True)
@@ -38,11 +39,12 @@ def record(checkout, wanted):
              'console': console.record, 'gateway': gateway.record, 'in-flight': in_flight.record,
              'aftn': aftn.record, 'unconfirmed': unconfirmed.record, 'probation': probation.record,
              'silence': outages.record_silence, 'not-received': outages.record_not_received,
-             'in-doubt': outages.record_in_doubt,
+             'looped-line': outages.record_looped_line, 'in-doubt': outages.record_in_doubt,
              'distress-alarms': distress_alarms.record, 'swim': swim.record,
              'swim-targets': swim_targets.record, 'drop': drop.record, 'drop-history': drop_history.record,
-             'provider': provider.record, 'monitoring': monitoring.record, 'alerts': alerts.record,
-             'reports': reports.record, 'site-backup': site_backup.record,
+             'drop-restored': drop_restored.record, 'provider': provider.record,
+             'monitoring': monitoring.record, 'alerts': alerts.record, 'reports': reports.record,
+             'loops': loops.record, 'site-backup': site_backup.record,
              'interface': lambda world, out: interface.record(world, out, checkout)}
     for name in wanted or parts:
         world = World(PLACE / name, record=False)

@@ -10,16 +10,27 @@ from harness.console import trust
 from harness.site import Place, site
 from harness.tester import Tester
 from console.test_console_reports import Partner
-from upgrade import applications, clock, recording, store
+from upgrade import applications, clock, recording, results, store
 
 LONDON, PARIS, _ = store.places()
+ANN, FAX = LONDON.user('ann'), PARIS.user('Fax')
 NOT_RESPONSIBLE = '00101000'  # per-recipient-indicators
+FLAGS = ('handover', 'resend-safe', 'member-failed')
+
+
+def recipients(mta, local_id):
+    [message] = Api(mta).get('/v1/track/search', mts_id=local_id)['items']
+    return message['recipients']
 
 
 def outcomes(mta, local_id):
     """Returns the outcome for each address."""
-    [message] = Api(mta).get('/v1/track/search', mts_id=local_id)['items']
-    return {recipient['address']: recipient['outcome'] for recipient in message['recipients']}
+    return {recipient['address']: recipient['outcome'] for recipient in recipients(mta, local_id)}
+
+
+def flags(mta, local_id):
+    """Returns the flags that are set, for each recipient."""
+    return [[flag for flag in FLAGS if recipient.get(flag)] for recipient in recipients(mta, local_id)]
 
 
 def report_on_a_submission(partner):
@@ -27,7 +38,7 @@ def report_on_a_submission(partner):
     has its number, but is about the member of a list."""
     sent = partner.send('S=One', 'S=Team')
     partner.report(sent, 'S=Alias', 1)
-    assert partner.report(sent, 'G=Al/S=Team', 2, via_list='S=Team') == ['failed', 'relayed']
+    assert partner.report(sent, 'G=Al/S=Team', 2, via_list='S=Team') == ['failed', 'expanded']
     return sent['id']
 
 
@@ -43,6 +54,18 @@ def report_on_a_received_message(partner):
     return local_id
 
 
+def report_with_flags(partner):
+    """Each recipient gets another flag. The report on the member has the number of the first recipient, so
+    only its history leads to the list."""
+    sent = partner.send('S=Fax', 'S=Gone', 'S=Team')
+    partner.tester.transfer(results.report(sent['id'], ANN, FAX, results.handed_over()),
+                            results.report(sent['id'], ANN, PARIS.user('Gone'), results.UNKNOWN_NAME, 2))
+    partner.transfer_report(sent, 'S=Member', 1, via_list='S=Team')
+    shown = flags(partner.mta, sent['id'])
+    assert shown[:len(FLAGS)] == [[flag] for flag in FLAGS], shown
+    return {'id': sent['id'], 'flags': shown}
+
+
 def record(world, out):
     mta = trust(world.mta(LONDON, site(LONDON, [PARIS], stack={'port': 0}))).start()
     paris = Tester(Place(PARIS.name, PARIS.address, country=PARIS.country),
@@ -51,9 +74,10 @@ def record(world, out):
         mta.ctl('set', 'to paris', f'remote-port={paris.place.port}')
         partner = Partner(Application.create(console, 'ann'), paris)
         submitted, received = report_on_a_submission(partner), report_on_a_received_message(partner)
+        flagged = report_with_flags(partner)
         mta.wait_idle()
         mta.ctl('set', 'to paris', f'remote-port={recording.NOWHERE}')
-        facts = {'secret': partner.application.token, 'submitted': submitted,
+        facts = {'secret': partner.application.token, 'submitted': submitted, 'flagged': flagged,
                  'statuses': partner.application.statuses({'id': submitted}),
                  'outcomes': {local_id: outcomes(mta, local_id) for local_id in (submitted, received)}}
     mta.stop()

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Archives of x400-backup, saved on an installed site that runs every service under systemd."""
+"""Archives of x400-backup, saved on an installed site that runs every service under systemd.
+
+Each engine has a full backup. There is also a partial backup with the parts that a second site gets."""
 import base64
 import contextlib
 import json
@@ -14,7 +16,7 @@ from upgrade import clock, recording
 
 ENGINES = ('sqlite', 'postgresql')
 UNITS = 'x400d x400-admin x400gw x400aftn x400swim x400drop x400drop-remote'
-ARCHIVE = '/var/backups/site.tar'
+ARCHIVE, PARTIAL = '/var/backups/site.tar', '/var/backups/services.tar'
 BOOT = """
 systemd-tmpfiles --create x400d.conf
 ip link set lo up
@@ -94,7 +96,7 @@ find /etc/x400d /etc/x400drop /var/lib/x400-admin/*.pem /var/spool/x400drop/ann/
 
 
 @contextlib.contextmanager
-def new_host(directory, engine, archive=None):
+def new_host(directory, engine, archive=None, partial=None):
     """Yields a function that runs a script on a host where the programs are installed but not set up."""
     def shell(script):
         done = machine.run('env', 'LD_PRELOAD=/usr/lib/clock.so', 'bash', '-ec',
@@ -108,8 +110,9 @@ def new_host(directory, engine, archive=None):
     shutil.copy(os.environ['LD_PRELOAD'], tree / 'usr/lib')
     (tree / 'var/backups').mkdir(parents=True)
     (tree / 'etc/hostname').write_text('mta.example.org\n')
-    if archive:
-        (tree / ARCHIVE[1:]).write_bytes(recording.octets(archive))
+    for path, recorded in (ARCHIVE, archive), (PARTIAL, partial):
+        if recorded:
+            (tree / path[1:]).write_bytes(recording.octets(recorded))
     with systemd.Machine(tree, directory / 'log') as machine:
         try:
             shell(BOOT)
@@ -131,6 +134,10 @@ def contents(shell):
             'swim-log': list(map(json.loads, shell(SWIM_LOG).splitlines()))}
 
 
+def copy_from_host(shell, path, to):
+    to.write_bytes(lzma.compress(base64.b64decode(shell(f'base64 {path}'))))
+
+
 def record(world, out):
     for engine in ENGINES:
         with new_host(world.directory / engine, engine) as shell:
@@ -140,7 +147,11 @@ def record(world, out):
             shell(SET_UP + TRAFFIC)
             wait_for(lambda: shell(HAS_PASSED), 'the mail has passed')
             shell(f'x400-backup save {ARCHIVE}')
-            archive = base64.b64decode(shell(f'base64 {ARCHIVE}'))
-            (out / f'site-{engine}.tar.xz').write_bytes(lzma.compress(archive))
+            copy_from_host(shell, ARCHIVE, out / f'site-{engine}.tar.xz')
+            if engine == 'postgresql':
+                # x400-backup falls back to its earlier format if zstd is missing.
+                shell(f'tar -xOf {ARCHIVE} x400d.backup | zstd -t')
+                shell(f'x400-backup save {PARTIAL} files services')
+                copy_from_host(shell, PARTIAL, out / 'site-services.tar.xz')
             recording.write(out / f'site-{engine}.json', {
                 'contents': contents(shell), 'units': UNITS.split(), 'made-ms': clock.now_ms()})

@@ -26,6 +26,7 @@ def set_up(tour):
     tour.ctl('partner', 'Paris')
     tour.ctl('add gateway', 'x400.example.com', '--directory', here, '--host', place.address)
     tour.ctl('add alias', 'info@x400.example.com', 'ann')
+    tour.ctl('add mapping', 'France', 'domain=paris.example.com', 'or-prefix=P=BISTRO; A= ; C=FR')
 
 
 def people(tour):
@@ -57,6 +58,7 @@ def operate(tour):
     tour.ctl('mailbox resend', 'bob', 'last')
     tour.ctl('archive resend', mta.ctl('archive', 'list', '--filter', 'subject:resent')[0]['id'])
     tour.ctl('traffic')
+    tour.ctl('backup', '-', '--copy-alarm', '15m', '--failed', 'the standby host is full')
 
 
 def in_bulk(tour):
@@ -83,6 +85,7 @@ def mail_rules(tour):
 def tokens(tour):
     tour.ctl('token create', 'erp', 'ann', '--expires', '30d')
     tour.ctl('token list')
+    tour.ctl('people', 'ann')
     tour.ctl('token revoke', 'erp')
 
 

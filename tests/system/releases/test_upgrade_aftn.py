@@ -163,6 +163,25 @@ def test_an_edition_of_the_tables_is_not_logged_again(upgraded):
     assert logged() == ['first', tomorrow]
 
 
+@pytest.mark.parametrize('upgraded', recording.releases('aftn.json', since='0.8.0'), indirect=True,
+                         ids=lambda path: path.name)
+def test_the_originator_of_an_unknown_message_can_still_be_told_of_its_failure(upgraded):
+    x, _ = upgraded
+    go_on(x)
+    x.order({'case': x.case('misrouted'), 'action': 'answer'})
+    [told] = x.centre.take()
+    assert (told.to, told.text) == (('BAAAFTAA',), 'SVC YOUR MESSAGE NOT DELIVERED TO AAAAMHAA')
+
+
+@pytest.mark.parametrize('upgraded', recording.releases('aftn.json', since='0.8.0'), indirect=True,
+                         ids=lambda path: path.name)
+def test_file_names_continue_after_those_of_a_restored_gateway(upgraded):
+    x, was = upgraded
+    x.second.start()
+    x.ask('/v1/aftn/cases', 'G2')  # G2 now takes orders.
+    assert aftn.next_file_name(x) > was['file-name']
+
+
 # ---- from packed records to tables -----------------------------------------------------------------
 
 BALLAST = 12_000

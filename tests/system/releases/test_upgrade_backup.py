@@ -7,7 +7,7 @@ import pytest
 from harness.mta import wait_for
 from upgrade import clock, recording
 from upgrade.compare import missing
-from upgrade.site_backup import ARCHIVE, contents, new_host
+from upgrade.site_backup import ARCHIVE, PARTIAL, contents, new_host
 
 
 @pytest.mark.needs('systemd', 'namespaces')
@@ -73,3 +73,21 @@ def test_restoring_some_parts_starts_no_other_service(tmp_path):
         shell(f'x400-backup restore {ARCHIVE} files x400d')
         states = shell('systemctl is-active x400d x400gw x400drop').split()
         assert states == ['active', 'inactive', 'inactive']
+
+
+@pytest.mark.needs('systemd', 'namespaces', 'postgresql')
+@pytest.mark.parametrize('release', recording.releases('site-services.tar.xz'), ids=lambda path: path.name)
+def test_a_partial_backup_restores_the_services_and_is_known_as_partial(tmp_path, release):
+    was = recording.read(release / 'site-postgresql.json')
+    archives = release / 'site-postgresql.tar.xz', release / 'site-services.tar.xz'
+    with clock.set_to(was['made-ms']), new_host(tmp_path, 'postgresql', *archives) as shell:
+        shell(f'x400-backup restore {ARCHIVE} files x400d')
+        said = shell(f'x400-backup restore {PARTIAL} services')
+        assert 'This partial backup' in said
+        for unit in set(was['units']) - {'x400d'}:
+            assert f'{unit}: restored' in said
+            shell(f'systemctl start {unit}')
+        wait_for(lambda: 'IBA001' in shell('x400ctl aftn find text:TST101 || true'), 'the AFTN journal')
+        wait_for(lambda: contents(shell)['queue'], 'the queue is loaded')
+        assert not missing(was['contents'], contents(shell))
+        shell(f'x400-backup save {PARTIAL} services')  # This may replace only a partial backup.

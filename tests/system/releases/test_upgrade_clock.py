@@ -35,7 +35,7 @@ def test_a_gateway(world, release):
 
 
 def test_x400drop(world, release):
-    with drop_history.opened(world, release) as (drop, was), clock.set_to(was['made-ms'] + ERROR_MS):
+    with drop_history.opened(world, release) as (_, drop, was), clock.set_to(was['made-ms'] + ERROR_MS):
         kept = set(drop.names('self/sent'))
         check_jump(drop.once())
         assert kept <= set(drop.names('self/sent'))

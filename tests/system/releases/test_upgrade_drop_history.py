@@ -1,15 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400drop finds, resends and recognises the interchanges that an earlier release has passed.
 tests/upgrade/drop_history.py describes the folders."""
+import shutil
+
 import pytest
 
+from harness.backup import holding
 from harness.drop import edifact
-from upgrade import drop_history, recording
+from upgrade import drop_history, recording, results
 from upgrade.compare import missing
 from upgrade.drop import put
-from upgrade.drop_history import FILES, HELD, UNCERTAIN, exchange, resend
+from upgrade.drop_history import FILES, HELD, REPORTED, UNCERTAIN, exchange, report_on_file, resend
 
-pytestmark = pytest.mark.unrecorded('only the API is used')
+pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
+with_files_for_carl = pytest.mark.parametrize(
+    'upgraded', recording.releases('drop-history.json', since='0.8.0'), indirect=True, ids=lambda p: p.name)
 
 
 @pytest.fixture(params=recording.releases('drop-history.json'), ids=lambda path: path.name)
@@ -21,15 +26,20 @@ def upgraded(world, request):
 @pytest.fixture
 def drop(upgraded):
     """x400drop has run, and has sent the only file that was due."""
-    drop, _ = upgraded
+    _, drop, _ = upgraded
     assert exchange(drop) == [FILES['invoice']]
     return drop
 
 
+def with_unsent_files_by_name(rows):
+    """x400drop lists these files by the time of their last change, which unpacking resets."""
+    return sorted(rows, key=lambda row: row['location'] if row['state'] == 'unsent' else '')
+
+
 def test_old_interchanges_are_found(upgraded):
-    drop, was = upgraded
-    found = drop.find()
-    assert not missing(was['found'], found) and len(found) == len(was['found'])
+    _, drop, was = upgraded
+    recorded, found = with_unsent_files_by_name(was['found']), with_unsent_files_by_name(drop.find())
+    assert not missing(recorded, found) and len(found) == len(recorded)
     assert drop_history.csv_columns(drop)[:len(was['csv-columns'])] == was['csv-columns']
     assert {(row['direction'], row['reference']) for row in drop.find('--document', 'R-17')} == \
         {('in', '6'), ('out', '6')}
@@ -54,7 +64,7 @@ def test_old_interchanges_are_recognised_as_repetitions(drop):
 
 def test_a_held_file_leaves_only_when_it_is_renamed(upgraded):
     """It stays even after its interchanges have been forgotten."""
-    drop, _ = upgraded
+    _, drop, _ = upgraded
     for digest in drop.folders.glob('.work/repeats/*-*'):
         digest.unlink()
     assert exchange(drop) == [FILES['invoice']]
@@ -63,7 +73,7 @@ def test_a_held_file_leaves_only_when_it_is_renamed(upgraded):
 
 
 def test_a_failed_file_without_a_record_is_sent_when_it_is_moved_back(upgraded):
-    drop, _ = upgraded
+    _, drop, _ = upgraded
     [status] = drop.statuses('self', 'withdrawn')
     (drop.folders / '.work/followed' / status['id']).unlink()
     (drop.folders / 'self/failed/withdrawn').rename(drop.folders / 'self/out/withdrawn')
@@ -83,3 +93,40 @@ def test_an_uncertain_file_is_sent_when_it_is_moved_back_but_a_copy_is_held(drop
 def test_a_withdrawn_file_is_sent_when_it_is_moved_back(drop):
     (drop.folders / 'self/failed/withdrawn').rename(drop.folders / 'self/out/withdrawn')
     assert exchange(drop) == [FILES['withdrawn']]
+
+
+@with_files_for_carl
+def test_a_file_that_was_handed_over_can_still_bounce(upgraded):
+    mta, drop, _ = upgraded
+    status = report_on_file(mta, drop, 'handed-over', results.UNKNOWN_NAME)
+    assert (status['state'], status.get('resend-safe')) == ('not-delivered', True)
+    assert (drop.folders / 'carl/failed/handed-over').read_bytes() == REPORTED['handed-over']
+    assert not list(drop.folders.glob('carl/sent/*handed-over*'))
+
+
+@with_files_for_carl
+def test_a_new_upload_is_sent_only_if_the_failure_proves_that_nothing_arrived(drop):
+    """The uploads keep the size and time of the failed files, which are deleted."""
+    for name in 'bounced', 'expired':
+        shutil.copy2(drop.folders / 'carl/failed' / name, drop.folders / 'carl/out')
+        (drop.folders / 'carl/failed' / name).unlink()
+    assert drop.once().names('carl/out') == ['expired']
+    assert drop.states('carl', 'bounced') == ['not-delivered', 'sent']
+
+
+@with_files_for_carl
+def test_an_expired_file_is_sent_when_it_is_moved_back(drop):
+    (drop.folders / 'carl/failed/expired').rename(drop.folders / 'carl/out/expired')
+    assert drop.once().states('carl', 'expired') == ['not-delivered', 'sent']
+
+
+@with_files_for_carl
+def test_a_saved_bounce_raises_an_alert_until_it_is_deleted(upgraded):
+    def has_alert():
+        drop.once()
+        return any('carl/bounces' in text for text in holding(mta, 'folders'))
+
+    mta, drop, _ = upgraded
+    assert has_alert()
+    shutil.rmtree(drop.folders / 'carl/bounces')
+    assert not has_alert()

@@ -11,11 +11,14 @@ from harness import apdu
 from harness.ber import printable, tlv
 from harness.crossing import SENDER
 from harness.p1client import P1Client
-from upgrade import clock, gateway, in_flight, recording
+from harness.tester import ipm
+from upgrade import clock, gateway, in_flight, recording, results
 
 CONFIGURED = 20502  # event number
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
+with_rewritten_senders = pytest.mark.parametrize(
+    'upgraded', recording.releases('gateway.json', since='0.8.0'), indirect=True, ids=lambda path: path.name)
 
 
 @pytest.fixture(params=recording.releases('gateway.json'), ids=lambda path: path.name)
@@ -132,14 +135,70 @@ def test_mail_in_flight_arrives_once_though_it_is_converted_otherwise_now(world,
             assert counts() == expected, name
 
 
-def test_the_last_good_settings_serve_while_x400d_is_away(upgraded, request):
-    x, _ = upgraded
+def restart_without_x400d(x, request):
+    """The state is unpacked again, because the gateway has already stored the settings of the new x400d."""
     x.gateway.stop()
     x.mta.stop()
     recording.unpack(request.node.callspec.params['upgraded'] / 'gateway.tar.xz', x.gateway.directory.parent)
     x.gateway.start()
+
+
+def test_the_last_good_settings_serve_while_x400d_is_away(upgraded, request):
+    x, _ = upgraded
+    restart_without_x400d(x, request)
     gateway.transfer(x, gateway.message(x, 'meanwhile', ['eve']))
     assert [mail.recipients for mail in x.server.mails] == [[SENDER]]
+
+
+@with_rewritten_senders
+def test_the_last_good_settings_still_rewrite_a_sender_to_the_same_short_address(upgraded, request):
+    x, was = upgraded
+    restart_without_x400d(x, request)
+    gateway.send_content(x, ipm())
+    assert [mail.sender for mail in x.server.mails] == [was['handed-over']['short-address']]
+
+
+@with_rewritten_senders
+def test_a_reply_to_a_rewritten_sender_arrives(upgraded):
+    x, was = upgraded
+    assert 'van Dijk' not in was['handed-over']['short-address']
+    gateway.post(x, SENDER, was['handed-over']['short-address'], gateway.letter('an answer'))
+    assert len(x.mta.wait_messages('jan', 1)) == 1
+
+
+@with_rewritten_senders
+def test_a_bounce_after_an_old_handover_becomes_a_report(upgraded):
+    x, was = upgraded
+    sent = was['handed-over']
+    gateway.post(x, '', sent['short-address'], gateway.notice(sent))
+    [report] = x.mta.entries('jan')
+    assert report['subject-mts-id'] == sent['mts-id']
+    assert [result['delivered'] for result in report['results']] == [False]
+
+
+@with_rewritten_senders
+def test_a_failure_after_an_old_delivery_is_not_passed_on(upgraded):
+    x, was = upgraded
+    for user in 'dora', 'ed':
+        gateway.report_on_mail(x, was['half-delivered'], user, results.UNKNOWN_NAME)
+    [notice] = x.server.mails
+    assert x.internet('ed').encode() in notice.data
+
+
+@with_rewritten_senders
+def test_only_the_first_content_keeps_the_message_id_of_a_reused_identifier(upgraded):
+    x, was = upgraded
+    third, first = (gateway.send_content(x, gateway.order(text))['Message-ID'].strip()
+                    for text in (b'third', b'first'))
+    assert third not in was['reused'].values() and first == was['reused']['plain']
+
+
+@with_rewritten_senders
+def test_a_reply_to_a_reused_identifier_names_its_latest_message_id(upgraded):
+    x, was = upgraded
+    replied_to = tlv(0xa5, tlv(0x60, apdu.oraddress(gateway.SPACED_NAME)), printable('order'))
+    reply = gateway.send_content(x, ipm(heading=[replied_to]))
+    assert reply['In-Reply-To'].split() == [was['reused']['tagged']]
 
 
 # ---- the version -----------------------------------------------------------------------------------

@@ -3,9 +3,11 @@
 import pytest
 
 from harness.application import Application
-from upgrade import applications, recording, reports
+from upgrade import applications, recording, reports, results
+from upgrade.drop import from_carl
+from upgrade.reports import ANN, FAX
 
-pytestmark = pytest.mark.unrecorded('only the API is used')
+pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
 
 @pytest.mark.parametrize('release', recording.releases('reports.json'), ids=lambda path: path.name)
@@ -13,3 +15,17 @@ def test_tracking_and_the_mail_api_show_the_same_outcomes(world, release):
     with reports.opened(world, release) as (mta, was), applications.serving(mta) as console:
         assert {local_id: reports.outcomes(mta, local_id) for local_id in was['outcomes']} == was['outcomes']
         assert Application(console, was['secret']).statuses({'id': was['submitted']}) == was['statuses']
+
+
+@pytest.mark.parametrize('release', recording.releases('reports.json', since='0.8.0'), ids=lambda p: p.name)
+def test_the_flags_stay_and_only_a_bounce_follows_a_handover(world, release):
+    with reports.opened(world, release) as (mta, was):
+        local_id, flags = was['flagged']['id'], was['flagged']['flags']
+        assert reports.flags(mta, local_id) == flags
+        before = len(mta.reports('ann'))
+        for result in results.handed_over(), results.UNKNOWN_NAME:
+            from_carl(mta, results.report(local_id, ANN, FAX, result))
+        mta.wait_idle()
+        [bounce] = mta.reports('ann')[before:]
+        assert [result['delivered'] for result in bounce['results']] == [False]
+        assert reports.flags(mta, local_id) == [['resend-safe'], *flags[1:]]
