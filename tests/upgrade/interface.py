@@ -154,6 +154,6 @@ def record(world, out, checkout):
     assert not gaps, f'the recording would lack these: {gaps}'
     recording.write(out / 'openapi.json', document)
     recording.write(out / 'mail-openapi.json', mail_api)
-    recording.write(out / 'interface.json', {
-        **promised, **toured, **usage, **of_the_manuals(checkout / 'man'),
-        'settings': settings.SAMPLES})
+    recording.write(out / 'settings.json', settings.SAMPLES)
+    recording.write(out / 'interface.json',
+                    {**promised, **toured, **usage, **of_the_manuals(checkout / 'man')})

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the users and programs of an earlier release called is still there."""
+"""Programs that use the last release's interfaces keep working, apart from the breaks that
+tests/upgrade/breaks.py lists. The configuration files of every release still load."""
 import copy
 import re
 
@@ -7,138 +8,134 @@ import pytest
 
 from harness.mta import wait_for
 from upgrade import aftn, commands, console, interface, openapi, recording, settings, store, swim, tours
-from upgrade.compare import fields, narrowed
+from upgrade.breaks import BREAKS, STORED, disagreements
+from upgrade.compare import narrowed
 
-FIRST = recording.HERE / '0.1.0'  # its recording has no description, and a part of the rest
+LAST = recording.releases('interface.json')[-1]
+PROMISED = recording.read(LAST / 'interface.json')
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
-each_release = pytest.mark.parametrize('release', recording.releases('openapi.json'), ids=lambda p: p.name)
-# The first release enforced the bounds of lists and selectors and the parts of a domain, but its schema did
-# not show them.
-UNSHOWN_BY_THE_FIRST = ('/minItems is new', '/maxItems is new', '/x-max-octets is new', 'gdi/required is new')
-# The upgrade notes tell of these. A limit that nobody had set returned mail after passing trouble, and the
-# optional end of a guess cannot appear where nothing is guessed.
-CORRECTED = ('/max-transfer-retries/default is gone', '.learned.tried-again-ms number is gone',
-             *(f'/aftn setup: .changes[].attributes.max-transfer-retries{part} is gone'
-               for part in (' object', '.from null', '.to number', '.reload string')))
-# This setting has two defaults. The recording of 0.4.0 took the word after "the default" for its value.
-MISREAD = ('/documented-settings/x400drop/overtake: None instead of beside',)
-# These parameters were always required, but the document marked them as optional until 0.5.0.
-ALWAYS_REQUIRED = {f'{route} parameters: {name} must now be given' for route, name in (
-    ('GET /v1/route', 'address'), ('GET /v1/address', 'text'), ('GET /v1/aftn/map', 'address'),
-    ('GET /v1/aftn/rows', 'version'), ('POST /v1/backup/failed', 'reason'),
-    ('POST /v1/traces/stop', 'name'), ('DELETE /v1/traces', 'name'), ('GET /v1/traces/data', 'name'))}
 
 
-def check(release, today):
+def check(today):
     """Compares the parts of the interface that today has."""
-    promised = recording.read(release / 'interface.json')
-    found = narrowed({part: promised[part] for part in today}, today)
-    unshown = UNSHOWN_BY_THE_FIRST if release == FIRST else ()
-    assert not [line for line in found if not line.endswith(unshown + CORRECTED + MISREAD)]
+    assert not [line for part in today
+                for line in disagreements(narrowed(PROMISED[part], today[part], f'/{part}'), part)]
 
 
-def wait_for_recorded_alerts(release, mta):
+def wait_for_recorded_alerts(mta):
     """The metrics name only open alerts, and some of those need a failed connection attempt first."""
     def rules(metrics):
         return set(metrics.get('x400d_rule_matters', {}).get('labels', []))
 
-    recorded = rules(recording.read(release / 'interface.json')['metrics'])
+    recorded = rules(PROMISED['metrics'])
     wait_for(lambda: recorded <= rules(interface.metrics(mta)), f'the alerts {sorted(recorded)}')
 
 
-def fields_named(names):
-    """The first recording has each answer with null in the place of its values."""
-    return {field.split()[0] for field in fields(names)}
-
-
-def new_attributes(release, mta):
-    """The classes and attributes that the release lacks."""
-    old = interface.classes(recording.read(release / 'openapi.json'))
+def new_attributes(mta):
+    """The classes and attributes that the last release lacks."""
+    old = interface.classes(recording.read(LAST / 'openapi.json'))
     new = interface.classes(interface.description(mta))
     return {(name, '') for name in new.keys() - old.keys()} | {
         (name, attribute) for name in old for attribute in new[name]['attributes']
         if attribute not in old[name]['attributes']}
 
 
-def test_what_the_first_release_had(world):
-    promised = recording.read(FIRST / 'interface.json')
-    with store.opened(world, FIRST / 'store.tar.xz') as (mta, _):
-        for command, names in promised['answers'].items():
-            assert not fields_named(names) - fields_named(mta.ctl(*command.split())), command
-        today = interface.of_the_mta(mta, recording.ROOT / 'src')
-    check(FIRST, {part: today[part] for part in ('routes', 'classes', 'events')})
-
-
 def test_commands_and_options():
-    today = commands.usage()
-    for release in recording.releases('interface.json'):
-        check(release, today)
+    check(commands.usage())
 
 
-@each_release
-def test_routes_fields_attributes_filters_events_and_metrics(world, release):
-    with store.opened(world, release / 'store.tar.xz') as (mta, _):
-        wait_for_recorded_alerts(release, mta)
-        check(release, interface.of_the_mta(mta, recording.ROOT / 'src'))
-        breaks = openapi.breaks(recording.read(release / 'openapi.json'), interface.description(mta))
-        assert not set(breaks) - ALWAYS_REQUIRED
+def test_routes_fields_attributes_filters_events_and_metrics(world):
+    with store.opened(world, LAST / 'store.tar.xz') as (mta, _):
+        wait_for_recorded_alerts(mta)
+        check(interface.of_the_mta(mta, recording.ROOT / 'src'))
+        found = openapi.breaks(recording.read(LAST / 'openapi.json'), interface.description(mta))
+        assert not disagreements(found, 'api')
         source = (recording.ROOT / 'src/management/common/new_attributes.c').read_text()
         listed = {(name, attribute) for since, name, attribute
                   in re.findall(r'\{"([\d.]+)", "([\w-]+)"(?:, "([\w-]+)")?\}', source)
-                  if since > release.name}
-        assert new_attributes(release, mta) == {(name, attribute) for name, attribute in listed
-                                                if not attribute or (name, '') not in listed}
+                  if recording.version(since) > recording.version(LAST.name)}
+        assert new_attributes(mta) == {(name, attribute) for name, attribute in listed
+                                       if not attribute or (name, '') not in listed}
 
 
-@pytest.mark.parametrize('release', recording.releases('mail-openapi.json'), ids=lambda path: path.name)
-def test_the_mail_api(world, release):
+def test_the_mail_api(world):
     today = interface.description_of_the_mail_api(console.new_mta(world, 'london').start())
-    assert not openapi.breaks(recording.read(release / 'mail-openapi.json'), today)
+    assert not disagreements(openapi.breaks(recording.read(LAST / 'mail-openapi.json'), today), 'mail-api')
 
 
-@each_release
 @pytest.mark.needs('postgresql')
-def test_metrics_and_commands_of_nodes_that_share_a_database(world, release):
-    with store.opened(world, release / 'database.dump.xz') as (mta, _):
-        wait_for_recorded_alerts(release, mta)
-        check(release, {'database': interface.of_a_database(world, mta)})
+def test_metrics_and_commands_of_nodes_that_share_a_database(world):
+    with store.opened(world, LAST / 'database.dump.xz') as (mta, _):
+        wait_for_recorded_alerts(mta)
+        check({'database': interface.of_a_database(world, mta)})
 
 
-@each_release
-def test_exit_statuses(world, release):
-    with store.opened(world, release / 'store.tar.xz') as (mta, was):
-        check(release, {'statuses': commands.statuses(mta, was)})
+def test_exit_statuses(world):
+    with store.opened(world, LAST / 'store.tar.xz') as (mta, was):
+        check({'statuses': commands.statuses(mta, was)})
 
 
-@each_release
-def test_the_fields_of_json_output(world, release):
-    with store.opened(world, release / 'store.tar.xz') as (mta, was):
-        check(release, {'json': commands.json_answers(mta, was)})
+def test_the_fields_of_json_output(world):
+    with store.opened(world, LAST / 'store.tar.xz') as (mta, was):
+        check({'json': commands.json_answers(mta, was)})
 
 
-@pytest.mark.parametrize('release', recording.releases('aftn.json'), ids=lambda path: path.name)
-def test_the_fields_of_json_output_about_people_users_and_the_aftn(world, release):
-    check(release, {'json-of-a-site': tours.of_a_site(world)})
-    with aftn.opened(world, release) as (x, _):
-        check(release, {'aftn': interface.of_the_aftn(x)})
+def test_the_fields_of_json_output_about_people_users_and_the_aftn(world):
+    check({'json-of-a-site': tours.of_a_site(world)})
+    with aftn.opened(world, LAST) as (x, _):
+        check({'aftn': interface.of_the_aftn(x)})
 
 
-@pytest.mark.parametrize('release', recording.releases('swim.json'), ids=lambda path: path.name)
-def test_the_fields_of_json_output_and_the_metrics_of_a_swim_gateway(world, release):
-    with swim.opened(world, release) as (x, _):
-        check(release, {'swim': interface.of_swim(x)})
+def test_the_fields_of_json_output_and_the_metrics_of_a_swim_gateway(world):
+    with swim.opened(world, LAST) as (x, _):
+        check({'swim': interface.of_swim(x)})
 
 
-@each_release
-def test_the_routes_of_the_console(world, release):
-    check(release, {'console': console.routes(world)})
+def test_the_routes_of_the_console(world):
+    check({'console': console.routes(world)})
 
 
-@each_release
-def test_its_files_of_settings_are_taken_and_the_manuals_keep_their_word(world, release):
-    assert not settings.refused(recording.read(release / 'interface.json')['settings'], world)
-    check(release, interface.of_the_manuals(recording.ROOT / 'man'))
+def test_the_settings_and_exit_statuses_in_the_manual_pages():
+    check(interface.of_the_manuals(recording.ROOT / 'man'))
+
+
+@pytest.mark.parametrize('release', recording.releases('settings.json'), ids=lambda path: path.name)
+def test_the_configuration_files_of_every_release_load(world, release):
+    assert not settings.refused(recording.read(release / 'settings.json'), world)
+
+
+# ---- the list of breaks ----------------------------------------------------------------------------
+
+def upgrade_steps():
+    """The headings below "Before you upgrade", for each release in NEWS.md."""
+    sections = re.findall(r'^## ([\d.]+).*?^### Before you upgrade$(.*?)(?=^###? |\Z)',
+                          (recording.ROOT / 'NEWS.md').read_text(), re.M | re.S)
+    return {recording.version(release): set(re.findall(r'^#### (.*)', text, re.M))
+            for release, text in sections}
+
+
+def test_each_break_has_an_upgrade_step_and_each_step_is_listed():
+    steps = upgrade_steps()
+    new_steps = set().union(*(steps[release] for release in steps if release > recording.version(LAST.name)))
+    # The recordings of stored data are kept, so their differences outlive the release that caused them.
+    lasting = {step for step in set().union(*steps.values())
+               if {part for part, _ in BREAKS.get(step, ())} == {STORED}}
+    assert set(BREAKS) == new_steps | lasting
+
+
+def test_each_listed_difference_belongs_to_a_part_that_is_compared():
+    parts = {part for differences in BREAKS.values() for part, _ in differences}
+    assert parts <= {*PROMISED, 'api', 'mail-api', STORED}
+
+
+def test_the_list_excuses_only_what_it_names_and_must_not_name_more():
+    breaks = {'A step': [('events', '/20304 is gone')]}
+    assert not disagreements(['/events/20304 is gone'], 'events', breaks)
+    assert disagreements(['/events/20304 is gone', '/events/9301 is gone'], 'events', breaks) == [
+        '/events/9301 is gone']
+    assert disagreements(['/metrics/20304 is gone'], 'metrics', breaks) == ['/metrics/20304 is gone']
+    assert disagreements([], 'events', breaks) == ['no difference in "events" matches /20304 is gone']
 
 
 # ---- the comparisons themselves --------------------------------------------------------------------
@@ -160,23 +157,21 @@ def types(document):
     (lambda d: types(d)['Pause']['properties']['user'].update(nullable=True), '.user: may now be null'),
 ])
 def test_a_break_of_the_api_is_found(change, said):
-    old = recording.read(recording.HERE / '0.2.0/openapi.json')
+    old = recording.read(LAST / 'openapi.json')
     new = copy.deepcopy(old)
     change(new)
     assert any(said in line for line in openapi.breaks(old, new))
 
 
 def test_a_renamed_operation_is_a_break():
-    old = recording.read(recording.HERE / '0.2.0/openapi.json')
+    old = recording.read(LAST / 'openapi.json')
     new = copy.deepcopy(old)
     new['paths']['/v1/lists']['get']['operationId'] = 'listLists'
-    assert not openapi.breaks(old, new)
-    old['paths']['/v1/lists']['get']['operationId'] = 'getLists'
     assert openapi.breaks(old, new) == ['GET /v1/lists is no longer named getLists']
 
 
 def test_an_addition_or_a_type_under_another_name_is_no_break():
-    old = recording.read(recording.HERE / '0.2.0/openapi.json')
+    old = recording.read(LAST / 'openapi.json')
     new = copy.deepcopy(old)
     types(new)['Order']['properties']['more'] = {'type': 'string'}
     types(new)['Halt'], types(new)['Pause'] = types(new)['Pause'], {'$ref': '#/components/schemas/Halt'}
