@@ -160,7 +160,7 @@ restore_store() {
     else
         restore_postgresql
     fi
-    is_clustered || remember_to_resume x400d
+    is_clustered || ! has_systemd || ! systemctl -q is-enabled x400d || remember_to_resume x400d
 }
 
 restore_companion() { # UNIT
@@ -187,10 +187,10 @@ restore_units() {
     # x400d needs its node file, and may still refuse the store. Up to that point we can roll back.
     ! has_part files || restore_files
     ! is_wanted x400d || restore_store
+    ! is_mta_affected || retire_other_site "${units[@]}"
     for unit in "${units[@]}"; do
         [ "$unit" = x400d ] || restore_companion "$unit"
     done
-    ! is_wanted files || enable_saved_units "${units[@]}"
     start_programs
     list_units_out_of_service "${units[@]}"
 }

@@ -9,7 +9,6 @@
 
 MARKER=''          # its path, for as long as this run holds it
 WAS_INTERRUPTED='' # An earlier run has left the marker behind.
-was_running=''     # This run has stopped a unit.
 
 # The descriptor, and with it the lock, stays open until the script exits.
 create_marker() {
@@ -35,7 +34,6 @@ stop_programs() { # UNIT...
         if is_clustered && [ "$unit" = x400d ]; then
             stop_clustered_mta
         elif has_systemd && [ "$(systemctl is-active "$unit")" != inactive ]; then
-            was_running=yes
             remember_to_resume "$unit"
             systemctl stop "$unit"
         fi
@@ -80,50 +78,32 @@ print_units_in_service() { # UNIT...
     done
 }
 
-# Prints the units that were in service on the old host, as far as this restore concerns them. Archives
-# of Pacemaker clusters up to release 0.5.0 list only the timers, but an MTA is always meant to run.
-print_saved_units() { # RESTORED-UNIT...
-    local unit
-    for unit; do
-        if [ "$unit" = x400d ] || grep -qsxF "$unit" "$WORK/enabled"; then
-            echo "$unit"
-        fi
-    done
-    ! is_wanted files || grep -s '\.timer$' "$WORK/enabled" || :
+# A restore resumes only what this host ran before, because the saved site may still be live elsewhere. That
+# does not protect a host that ran another site, such as a test system, so its units are disabled.
+retire_other_site() { # RESTORED-UNIT...
+    [[ -n $FORMER_NODE && $FORMER_NODE != "$(setting x400d node)" && -z $OWN_NODE ]] || return 0
+    has_mta && has_systemd && ! is_clustered || return 0
+    echo "This host was $FORMER_NODE, but the backup is of $(setting x400d node), so the restored services are disabled"
+    systemctl -q disable "$@"
+    : >"$MARKER"
 }
 
-is_new_host() { # RESTORED-UNIT...
-    has_systemd && ! is_clustered && ! is_backup_of_other_node && [ -z "$was_running" ] &&
-        ! systemctl -q is-enabled "$@"
-}
-
-# A new host gets the units that the old one had. On any other host, the administrator's choices stay.
-enable_saved_units() { # RESTORED-UNIT...
-    local unit saved
-    if [ -n "$NO_START" ] || ! is_new_host "$@"; then
-        return
-    fi
-    mapfile -t saved < <(print_saved_units "$@")
-    [ ${#saved[@]} != 0 ] || return 0
-    for unit in "${saved[@]}"; do
-        remember_to_resume "$unit"
-    done
-    systemctl -q enable "${saved[@]}" || note_shortfall "some units could not be enabled"
-    echo "Enabling and starting: ${saved[*]}"
-}
-
-# Lists what the operator may still have to start: for example, a unit that was stopped before the restore.
+# Archives of Pacemaker clusters up to release 0.5.0 list only the timers, but an MTA is always meant to run.
 list_units_out_of_service() { # RESTORED-UNIT...
-    local unit listed=()
+    local unit needed=() unused=()
     has_systemd || return 0
-    for unit in $({ printf '%s\n' "$@" && print_saved_units; } | sort -u); do
-        ! is_cluster_resource "$unit" || continue
-        if ! systemctl -q is-active "$unit" || ! systemctl -q is-enabled "$unit"; then
-            listed+=("$unit")
+    for unit in "$@" $(! is_wanted files || grep -s '\.timer$' "$WORK/enabled"); do
+        if is_cluster_resource "$unit" || { systemctl -q is-active "$unit" && systemctl -q is-enabled "$unit"; }; then
+            continue
+        elif [ "$unit" = x400d ] || grep -qsxF "$unit" "$WORK/enabled"; then
+            needed+=("$unit")
+        else
+            unused+=("$unit")
         fi
     done
-    [ ${#listed[@]} = 0 ] || echo "Some services are not running, or will not start at boot. If you need them," \
-        "run: systemctl enable --now ${listed[*]}"
+    [ ${#unused[@]} = 0 ] || echo "These services were disabled when the backup was taken: ${unused[*]}"
+    [ ${#needed[@]} = 0 ] || echo "Some services are stopped or disabled. To put them into service, make sure that" \
+        "no other host runs them, and run: systemctl enable --now ${needed[*]}"
 }
 
 # ---- finding programs that still run -----------------------------------------------------------------

@@ -11,7 +11,8 @@ PATHS=()          # every path in the configuration, including directories and s
 REQUIRED_FILES=() # the paths that must exist as files
 DROP_MAILBOXES=0  # the number of mailboxes that have drop folders on any host
 NAMED_PARTS=()    # from the command line
-OWN_NODE=''       # during a restore, the name of the active/active node that is set up on this host
+FORMER_NODE=''    # during a restore, the name of the node that is set up on this host
+OWN_NODE=''       # the same, if that node and the saved one are active/active nodes
 
 declare -A GATEWAY_HOSTS=() # the host of each gateway of the site, indexed by its MTA name
 declare -A settings=()
@@ -90,9 +91,10 @@ describe_companion() ( # UNIT NODE-FILE
 # Each node of an active/active cluster has its own name and files, and may restore from another's backup.
 find_own_node() {
     local description
-    [[ ${KIND[x400d]} == postgresql && -e $CONFIG ]] || return 0
+    [ -e "$CONFIG" ] || return 0
     description=$(describe_mta "$CONFIG" 2>/dev/null)
-    [ -z "$(values_of postgresql <<<"$description")" ] || OWN_NODE=$(values_of node <<<"$description")
+    FORMER_NODE=$(values_of node <<<"$description")
+    [[ ${KIND[x400d]} != postgresql || -z $(values_of postgresql <<<"$description") ]] || OWN_NODE=$FORMER_NODE
 }
 
 is_backup_of_other_node() {

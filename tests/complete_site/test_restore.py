@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The whole site is lost, and is restored on a bare host as docs/guide/backup.md describes."""
+import re
+
 from harness.mta import wait_for
 
 from . import guide, services
@@ -29,12 +31,18 @@ def back_up_with_mail_in_the_store(site):
     return host.shell(f'cat {ARCHIVE}', b'')
 
 
+def active_units(host):
+    return host.shell("systemctl list-units --plain --no-legend --state=active "
+                      "'x400*.service' 'x400*.timer' | cut -d ' ' -f 1").split()
+
+
 def restore(site, archive):
     spare = site.add_bare_host()
     spare.write(ARCHIVE, archive)
     said = spare.shell(guide.block('backup', 'Restore'))
     print(said)
-    assert 'systemctl' not in said
+    assert not active_units(spare)
+    spare.shell(re.search('run: (systemctl enable --now .*)', said)[1])
     spare.shell(f'systemctl enable --now postfix\n{services.JOIN_POSTFIX}')
     return spare
 
@@ -53,8 +61,7 @@ def test_the_site_is_lost_and_restored(site_class, tmp_path, same_day):
     with site_class(tmp_path) as site:
         traffic = site.traffic
         archive = back_up_with_mail_in_the_store(site)
-        units = site.service_host().shell("systemctl list-units --plain --no-legend --state=active "
-                                          "'x400*.service' 'x400*.timer' | cut -d ' ' -f 1").split()
+        units = active_units(site.service_host())
         for path in traffic.paths:
             if 'berne' not in path:
                 traffic.send(path.source, path.destination)

@@ -11,6 +11,7 @@ import re
 STORED = 'stored'
 
 BREAKS = {
+    'A restore on a new host starts no service': [],
 }
 
 

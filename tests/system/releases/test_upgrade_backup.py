@@ -9,6 +9,13 @@ from upgrade import clock, recording
 from upgrade.compare import missing
 from upgrade.site_backup import ARCHIVE, PARTIAL, contents, new_host
 
+ACTIVE_OR_ENABLED = """systemctl list-units --plain --no-legend --state=active 'x400*.service' 'x400*.timer'
+                       find /etc/systemd/system -path '*.wants/x400*'"""
+
+
+def start_command(said):
+    return re.search('run: (systemctl enable --now .*)', said)[1]
+
 
 @pytest.mark.needs('systemd', 'namespaces')
 @pytest.mark.parametrize('engine', [
@@ -18,6 +25,8 @@ def test_a_whole_site_is_restored_on_a_new_host(tmp_path, release, engine):
     was = recording.read(release / f'site-{engine}.json')
     with clock.set_to(was['made-ms']), new_host(tmp_path, engine, release / f'site-{engine}.tar.xz') as shell:
         said = shell(f'x400-backup restore {ARCHIVE}')
+        assert not shell(ACTIVE_OR_ENABLED)
+        shell(start_command(said))
         for unit in was['units']:
             assert f'{unit}: restored' in said
             shell(f'systemctl is-enabled {unit}; systemctl is-active {unit}')
@@ -49,17 +58,27 @@ def test_services_that_an_old_backup_does_not_list_are_left_to_the_operator(tmp_
     was = recording.read(release / 'site-sqlite.json')
     with clock.set_to(was['made-ms']), new_host(tmp_path, 'sqlite', release / 'site-sqlite.tar.xz') as shell:
         said = shell(f'{AS_IF_FROM_PACEMAKER} x400-backup restore {ARCHIVE}')
-        assert 'Enabling and starting: x400d x400-backup.timer\n' in said
-        command, listed = re.search('run: (systemctl enable --now (.*))', said).groups()
-        assert set(listed.split()) == set(was['units']) - {'x400d'}
-        shell(command)
+        assert start_command(said) == 'systemctl enable --now x400d x400-backup.timer'
+        unused = re.search('disabled when the backup was taken: (.*)', said)[1]
+        assert set(unused.split()) == set(was['units']) - {'x400d'}
 
-        # On the same host, a unit that was disabled on purpose stays disabled.
-        said = shell(f'systemctl disable --now x400gw; x400-backup restore {ARCHIVE}')
-        assert 'Enabling' not in said and said.endswith('systemctl enable --now x400gw\n')
-        assert shell('systemctl is-active x400gw || true') == 'inactive\n'
-        said = shell(f'systemctl disable {" ".join(was["units"])}; x400-backup restore {ARCHIVE}')
-        assert 'Enabling' not in said and shell('systemctl is-enabled x400d || true') == 'disabled\n'
+
+@pytest.mark.needs('systemd', 'namespaces')
+def test_a_restore_resumes_only_what_the_same_host_ran(tmp_path):
+    release = recording.releases('site-sqlite.json')[-1]
+    was = recording.read(release / 'site-sqlite.json')
+    with clock.set_to(was['made-ms']), new_host(tmp_path, 'sqlite', release / 'site-sqlite.tar.xz') as shell:
+        shell(start_command(shell(f'x400-backup restore {ARCHIVE}')))
+        said = shell(f'systemctl disable --now x400gw; systemctl stop x400d; x400-backup restore {ARCHIVE}')
+        assert start_command(said) == 'systemctl enable --now x400gw'
+        states = shell('systemctl is-active x400d x400gw x400drop').split()
+        assert states == ['active', 'inactive', 'active']
+
+        # A test system must not become a second live copy of the site, now or at its next boot.
+        said = shell('systemctl disable --now x400-backup.timer\n'
+                     f'echo "node-name: staging" >>/etc/x400d/node.yaml; x400-backup restore {ARCHIVE}')
+        assert 'This host was staging' in said and not shell(ACTIVE_OR_ENABLED)
+        assert set(start_command(said).split()) >= set(was['units'])
 
 
 @pytest.mark.needs('systemd', 'namespaces')
@@ -68,8 +87,10 @@ def test_restoring_some_parts_starts_no_other_service(tmp_path):
     was = recording.read(release / 'site-sqlite.json')
     with clock.set_to(was['made-ms']), new_host(tmp_path, 'sqlite', release / 'site-sqlite.tar.xz') as shell:
         assert 'specify the part "files" too' in shell(f'! x400-backup restore {ARCHIVE} x400d 2>&1')
-        said = shell(f'x400-backup restore --no-start {ARCHIVE} files x400d')
-        assert re.search('systemctl enable --now .*x400-backup.timer.* x400d$', said, re.M)
+        said = shell(f'x400-backup restore {ARCHIVE} files x400d')
+        assert start_command(said) == 'systemctl enable --now x400d x400-backup.timer'
+        shell(start_command(said))
+        shell(f'x400-backup restore --no-start {ARCHIVE} files x400d; ! systemctl is-active x400d')
         shell(f'x400-backup restore {ARCHIVE} files x400d')
         states = shell('systemctl is-active x400d x400gw x400drop').split()
         assert states == ['active', 'inactive', 'inactive']
@@ -81,7 +102,7 @@ def test_a_partial_backup_restores_the_services_and_is_known_as_partial(tmp_path
     was = recording.read(release / 'site-postgresql.json')
     archives = release / 'site-postgresql.tar.xz', release / 'site-services.tar.xz'
     with clock.set_to(was['made-ms']), new_host(tmp_path, 'postgresql', *archives) as shell:
-        shell(f'x400-backup restore {ARCHIVE} files x400d')
+        shell(start_command(shell(f'x400-backup restore {ARCHIVE} files x400d')))
         said = shell(f'x400-backup restore {PARTIAL} services')
         assert 'This partial backup' in said
         for unit in set(was['units']) - {'x400d'}:

@@ -174,7 +174,8 @@ def test_a_centre_for_air_navigation_can_be_set_up(tmp_path):
         assert 'was restored or copied' in cases
         shell('systemctl start x400-backup; systemctl disable --now x400d x400aftn\n'
               'rm -r /var/lib/x400aftn /var/lib/x400d/* /etc/x400d/*\n'  # as on a new machine
-              'x400-backup restore /var/backups/x400d/site-*; systemctl is-enabled x400aftn')
+              'x400-backup restore /var/backups/x400d/site-* | grep -o "systemctl enable.*" | sh\n'
+              'systemctl is-enabled x400aftn')
         assert shell('stat -c %U:%G:%a /etc/x400d/aftn.yaml') == 'root:x400aftn:640\n'
         assert 'BIA001' in shell('x400ctl aftn find 181030 BAAAZPZX')
         assert shell('stat -c %U /proc/$(systemctl show --value -p MainPID x400aftn)') == 'x400aftn\n'
