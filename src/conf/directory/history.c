@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "conf/schema/dn.h"
+#include "conf/schema/upgrade.h"
 
 static bool was(const json_t *change, const char *what)
 {
@@ -47,12 +48,36 @@ static void set(struct revert *r, json_t *object, const char *name, json_t *valu
     r->failed |= json_object_set(object, name, value ? value : json_null()) != 0;
 }
 
+/* Does the present object have the value that a revision has recorded? In a revision of an earlier
+ * release, an absent attribute had its former default. */
+static bool has_recorded(const struct revert *r, const struct conf_attribute *a,
+                         const json_t *recorded)
+{
+    const struct conf_upgrade *row = conf_find_upgrade(r->class_, CONF_NEW_DEFAULT, a->name);
+    const json_t *now = r->present ? json_object_get(r->present->json, a->name) : NULL;
+
+    return is_same(a, now, recorded) || (row && !recorded && conf_upgrade_has_value(row, now));
+}
+
+static void note_removed_attributes(struct revert *r)
+{
+    const struct conf_upgrade *row = NULL;
+
+    while ((row = conf_next_upgrade(r->class_, CONF_REMOVED, row))) {
+        const json_t *sides =
+            json_object_get(json_object_get(r->change, "attributes"), row->attribute);
+
+        if (sides && !conf_upgrade_has_value(row, json_object_get(sides, "from")))
+            note_not_reverted(r, row->attribute, "this attribute no longer exists");
+    }
+}
+
 static bool is_as_added(const struct revert *r)
 {
     for (size_t i = 0; i < r->class_->count; i++) {
         const struct conf_attribute *a = &r->class_->attributes[i];
 
-        if (!is_same(a, json_object_get(r->present->json, a->name), side(r->change, a, "to")))
+        if (!has_recorded(r, a, side(r->change, a, "to")))
             return false;
     }
     return true;
@@ -66,19 +91,20 @@ static json_t *former_object(struct revert *r)
     for (size_t i = 0; i < r->class_->count; i++) {
         const struct conf_attribute *a = &r->class_->attributes[i];
         json_t *from = side(r->change, a, "from");
-        const json_t *to = side(r->change, a, "to"), *now = json_object_get(object, a->name);
+        const json_t *to = side(r->change, a, "to");
 
         if (from && (a->flags & CONF_SECRET)) {
             note_not_reverted(r, a->name, "old passwords are not stored; set the password again");
             lost_secret = true;
-        } else if (from && is_same(a, now, to)) {
+        } else if (from && has_recorded(r, a, to)) {
             set(r, object, a->name, from);
-        } else if (is_same(a, now, to)) {
+        } else if (has_recorded(r, a, to)) {
             json_object_del(object, a->name);
-        } else if ((from || to) && !is_same(a, now, from)) {
+        } else if ((from || to) && !has_recorded(r, a, from)) {
             note_not_reverted(r, a->name, "changed again in a later revision");
         }
     }
+    note_removed_attributes(r);
     /* A connector without its password would accept callers who send none. A mailbox without its
      * password admits nobody, and disabling it would return its mail. */
     if (lost_secret && !r->present && r->class_->id != CONF_MAILBOX &&

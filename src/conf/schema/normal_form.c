@@ -5,6 +5,7 @@
 #include "conf/schema/normal_form.h"
 
 #include "base/json.h"
+#include "conf/schema/upgrade.h"
 
 /* The present value of a secret, if the document has "***" for it. */
 static json_t *known_secret(const struct conf_spot *spot, const struct conf_attribute *attribute,
@@ -45,7 +46,9 @@ static void check_names(const struct conf_spot *spot, const struct conf_class *c
     JSON_FOR_MEMBER(key, value, object) {
         const struct conf_spot at = {spot->errors, conf_where_key(spot->where, key), spot->dn, key};
 
-        if (strcmp(key, "class") != 0 && !conf_attribute_find(class_, key))
+        if (strcmp(key, "class") == 0 || conf_attribute_find(class_, key))
+            continue;
+        if (!conf_find_upgrade(class_, CONF_REMOVED, key))
             conf_refuse_attribute(&at, class_, key);
     }
 }

@@ -307,11 +307,10 @@ static const struct conf_attribute stack_attributes[] = {
       "If unset, the value is taken from the server's other stack. Failing that, x400d uses "
       "local-addresses, or else the host name",
       .example = "mta.example.net"),
-    CHOICE("connect-from", ENUM, connect_from_values, "\"system\"", NEXT, 0,
-           "Source address of outbound connections. The value system uses the first entry in "
-           "local-addresses, or lets the kernel choose if there is none. The value "
-           "public-address, set for new sites, uses the address in public-hosts whenever the "
-           "outgoing interface has that address"),
+    CHOICE("connect-from", ENUM, connect_from_values, "\"public-address\"", NEXT, 0,
+           "Source address of outbound connections. The value public-address uses the address in "
+           "public-hosts whenever the outgoing interface has that address. The value system uses "
+           "the first entry in local-addresses, or lets the kernel choose if there is none"),
     A("behind-nat", BOOL, 0, 0, "false", "", LIVE, CONF_PARTNERS,
       "Enable this if a NAT router translates the source address of outbound connections to an "
       "address in public-hosts",

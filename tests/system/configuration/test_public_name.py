@@ -56,7 +56,7 @@ def test_calls_that_would_leave_from_another_address(world):
         assert 'currently connect from 127.0.0.1' in sheet()
         mta.ctl('set', dn, f'{name}={value}', *(['two-way-alternate=true'] if name == 'schedule' else []))
         assert '127.0.0.1' not in sheet()
-        mta.ctl('set', dn, f'{name}=')
+        mta.ctl('set', dn, 'connect-from=system' if name == 'connect-from' else f'{name}=')
     mta.ctl('set', here.connector(paris), 'local-address=127.0.0.1')
     assert '127.0.0.1' in sheet() and 'currently connect from' not in sheet()
     wait_for(lambda: mta.run('health')[0] == 0, 'the end of the warning')

@@ -50,9 +50,10 @@ def test_a_site_from_a_site_file_keeps_the_public_address(world):
     assert ping(london, paris)['ok']
 
 
-def test_a_site_without_the_attribute_keeps_its_source_and_is_shown_the_fix(world):
+def test_a_site_with_the_former_default_keeps_its_source_and_is_shown_the_fix(world):
     london, paris = pair_on_loopback(world)
-    assert 'may no longer come from' in london.ctl('set', london.place.stack, 'connect-from=')['warnings'][0]
+    change = london.ctl('set', london.place.stack, 'connect-from=system')
+    assert 'may no longer come from' in change['warnings'][0]
     london.restart().ctl('apply', london.seed)
 
     refused = ping(london, paris)['refused']
@@ -70,22 +71,6 @@ def test_a_site_without_the_attribute_keeps_its_source_and_is_shown_the_fix(worl
     wait_for(lambda: not alert(london, 'source-address'), 'the alert is resolved')
     london.ctl('revision', 'revert', change['revision'])
     assert source_of(ping(london, paris)) == '127.0.0.1'
-
-
-def test_the_first_stack_gets_the_attribute_but_not_a_further_stack_of_an_old_site(world):
-    here = Place('london')
-    bare = site(here)
-    stack = {**bare['objects'].pop(here.stack), 'port': 0, 'public-hosts': [here.address]}
-    london = world.mta(here, bare).start()
-
-    def is_added_with_attribute(dn):
-        london.write_site({'objects': {dn: stack}})
-        london.ctl('apply', london.seed)
-        return london.ctl('show', dn).get('connect-from') == 'public-address'
-
-    assert is_added_with_attribute(here.stack)
-    london.ctl('set', here.stack, 'connect-from=')
-    assert not is_added_with_attribute(f'{here.server}/cn=Second')
 
 
 class Hosts:

@@ -3,6 +3,7 @@
 #include "base/json.h"
 #include "conf/directory/edit/steps.h"
 #include "conf/directory/index/aftn.h"
+#include "conf/schema/upgrade.h"
 #include "text/utf8.h"
 
 #include <stdlib.h>
@@ -104,18 +105,47 @@ static int64_t take_revision(json_t *stored)
     return revision > 1 ? revision : 1;
 }
 
+/* A file may be older than the removal of an attribute, but a command that asks for the removed
+ * behaviour must not appear to succeed. */
+static void refuse_removed_values(const struct conf_spot *spot, const struct conf_class *class_,
+                                  const json_t *object)
+{
+    const struct conf_upgrade *row = NULL;
+
+    while ((row = conf_next_upgrade(class_, CONF_REMOVED, row))) {
+        const json_t *value = json_object_get(object, row->attribute);
+        const struct conf_spot at = {spot->errors, spot->where, spot->dn, row->attribute};
+
+        if (value && !json_is_null(value) && !conf_upgrade_has_value(row, value))
+            conf_error_add(&at, "removed in release %s; the behaviour is now always that of %s",
+                           row->release, row->value);
+    }
+}
+
+static json_t *with_changed_defaults(const struct run *run, const struct conf_class *class_,
+                                     json_t *object, const json_t *old)
+{
+    if (run->b.is_loading || run->mode == DIRECTORY_REVERT)
+        return conf_complete_stored(class_, object);
+    return conf_complete_given(class_, object, old);
+}
+
 static json_t *normal_object(struct run *run, const struct conf_spot *spot,
                              const struct conf_class *class_, json_t *object, const json_t *old)
 {
     json_t *mapped = run->b.is_loading
                          ? json_incref(object)
                          : conf_map_parties(run->b.from, run->first_result, spot, class_, object);
-    json_t *json = mapped ? conf_normal_object(spot, class_, mapped, old, run->base) : NULL;
+    json_t *complete = mapped ? with_changed_defaults(run, class_, mapped, old) : NULL;
+    json_t *json = complete ? conf_normal_object(spot, class_, complete, old, run->base) : NULL;
 
+    if (run->mode == DIRECTORY_DRAFT)
+        refuse_removed_values(spot, class_, object);
     if (mapped != object)
         *run->has_addresses_to_map = true;
     else if (run->draft && json && !spot->errors->count && class_->id != CONF_CONNECTOR)
         json_object_iter_set(run->draft, json_object_iter_at(run->draft, spot->dn), json);
+    json_decref(complete);
     json_decref(mapped);
     return json;
 }
@@ -148,36 +178,6 @@ const struct conf_object *conf_find_predecessor(const struct directory *before,
             return old;
     }
     return NULL;
-}
-
-/* Also true for a new site, which has no stack yet. */
-static bool all_stacks_connect_from_public_address(const struct directory *site)
-{
-    for (const struct conf_object *o = NULL; (o = directory_next(site, CONF_STACK, o));) {
-        if (!x4_json_text_is(o->json, "serves", "users") &&
-            !x4_json_text_is(o->json, "connect-from", "public-address"))
-            return false;
-    }
-    return true;
-}
-
-/* The default of connect-from is "system", so that an upgrade changes no source address. New sites
- * therefore store "public-address". Should a stack that does not have the attribute get it? */
-static bool inherits_public_source(const struct run *run, const json_t *stack,
-                                   const struct conf_object *old)
-{
-    if (run->mode == DIRECTORY_REVERT || json_object_get(stack, "connect-from") ||
-        x4_json_text_is(stack, "serves", "users"))
-        return false;
-    /* Applying a file that never had the attribute must not change the source address. */
-    if (old)
-        return conf_is_site_file(run->mode) &&
-               x4_json_text_is(old->json, "connect-from", "public-address");
-    /* Such a stack advertises its local-addresses, and connects from them anyway. */
-    if (json_array_size(json_object_get(stack, "local-addresses")) &&
-        !json_array_size(json_object_get(stack, "public-hosts")))
-        return false;
-    return all_stacks_connect_from_public_address(run->b.from);
 }
 
 /* The default of backup-routes is "all-matching", so that an upgrade removes no backup route. New
@@ -216,8 +216,6 @@ static void add_values_for_new_objects(const struct run *run, const struct conf_
 {
     const struct conf_object *old = directory_find(run->b.from, spot->dn);
 
-    if (class_ == conf_class(CONF_STACK) && inherits_public_source(run, *object, old))
-        add_attribute(spot, class_, object, "connect-from", json_string("public-address"));
     if (class_ == conf_class(CONF_SERVER))
         add_attribute(spot, class_, object, "backup-routes",
                       json_string(inherited_backup_routes(run, *object, old)));

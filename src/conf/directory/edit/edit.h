@@ -16,7 +16,7 @@ enum directory_mode {
     DIRECTORY_MERGE,   /* Replaces the objects in the document and keeps all others. */
     DIRECTORY_REPLACE, /* Also removes the objects that are not in the document. */
     DIRECTORY_DRAFT,   /* Merges, and may normalize the document's objects in place. */
-    DIRECTORY_REVERT,  /* Merges earlier object versions, without inheriting any values. */
+    DIRECTORY_REVERT,  /* Merges object versions that this or an earlier release has stored. */
 };
 /* Creates a snapshot with the document's objects (see directory.h; null removes an object). Secrets
  * given as "***" keep their value. Returns X4_OK, X4_ECONFIG (details are in `errors`, and nothing

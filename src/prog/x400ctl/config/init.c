@@ -91,8 +91,8 @@ static json_t *stack_attributes(const struct plan *p)
     const int port = is_private ? UNPRIVILEGED_PORT : 102;
     json_t *addresses = is_loopback_only ? json_pack("[s]", "127.0.0.1") : NULL;
     json_t *freebind = args_option(p->args, "listen") ? json_true() : NULL;
-    json_t *stack = json_pack("{s:s, s:o*, s:i, s:o*}", "connect-from", "public-address",
-                              "local-addresses", addresses, "port", port, "freebind", freebind);
+    json_t *stack = json_pack("{s:o*, s:i, s:o*}", "local-addresses", addresses, "port", port,
+                              "freebind", freebind);
 
     if (args_put(p->args, "[]listen=local-addresses|[]host=public-hosts|port", stack))
         return stack;
