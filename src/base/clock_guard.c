@@ -36,7 +36,7 @@ static void note_backward_jump(struct clock_guard *g, int64_t to_ms, int64_t dis
     const bool overshoots = clock_guard_is_waiting(g) && distance_ms > g->ahead_ms;
     const int64_t error_ms = overshoots ? distance_ms - g->ahead_ms : distance_ms;
 
-    g->ahead_ms = g->doubted_from_ms = 0;
+    g->ahead_ms = g->maybe_behind_from_ms = 0;
     g->slow.corrected_ms = earlier(g->slow.corrected_ms, to_ms);
     if (undoes_forward_jump)
         return;
@@ -74,11 +74,37 @@ static void note_forward_jump(struct clock_guard *g, int64_t from_ms, int64_t di
 /* Nobody has undone the forward jump, so it is the time since the start that was wrong. */
 static void accept_forward_jump(struct clock_guard *g)
 {
-    if (!g->doubted_from_ms)
+    if (!g->maybe_behind_from_ms)
         return;
-    g->behind_from_ms = g->doubted_from_ms;
+    g->behind_from_ms = g->maybe_behind_from_ms;
     note_correction(g, g->held_ms, g->ahead_ms);
-    g->doubted_from_ms = 0;
+    g->maybe_behind_from_ms = 0;
+}
+
+/* Jumps within one wait add up. Otherwise only the largest is in doubt, because the errors of a
+ * host that is off every night would add up for ever. */
+static void doubt_forward_jump(struct clock_guard *g, int64_t from_ms, int64_t distance_ms)
+{
+    /* The part that corrects a clock that is known to be behind is not in doubt. */
+    int64_t error_ms = distance_ms - g->behind_ms;
+
+    if (error_ms <= CLOCK_LARGE_JUMP_MS)
+        return;
+    if (clock_guard_is_waiting(g))
+        error_ms += g->doubt.error_ms;
+    if (error_ms < g->doubt.error_ms)
+        return;
+    g->doubt.from_ms = from_ms + g->behind_ms;
+    g->doubt.error_ms = error_ms;
+    g->doubt.left_ms = CLOCK_DOUBT_MS;
+}
+
+static void reduce_doubt(struct clock_guard *g, int64_t error_ms, int64_t running_ms)
+{
+    g->doubt.error_ms -= error_ms;
+    g->doubt.left_ms -= running_ms;
+    if (g->doubt.error_ms <= CLOCK_LARGE_JUMP_MS || g->doubt.left_ms <= 0)
+        g->doubt.from_ms = g->doubt.error_ms = g->doubt.left_ms = 0;
 }
 
 static int64_t expected_wall_ms(const struct clock_guard *g, struct clock_reading now)
@@ -97,13 +123,16 @@ static void note_jump(struct clock_guard *g, struct clock_reading now)
 
     g->jump_ms = now.wall_ms - from_ms;
     g->is_downtime = false;
-    if (g->jump_ms < 0)
+    if (g->jump_ms < 0) {
+        reduce_doubt(g, -g->jump_ms, 0);
         note_backward_jump(g, now.wall_ms, -g->jump_ms);
-    else
+    } else {
+        doubt_forward_jump(g, from_ms, g->jump_ms);
         note_forward_jump(g, from_ms, g->jump_ms);
+    }
     if (!clock_guard_is_waiting(g)) {
         g->held_ms = g->last.wall_ms;
-        g->doubted_from_ms = g->ahead_ms ? g->restarted_ms : 0;
+        g->maybe_behind_from_ms = g->ahead_ms ? g->restarted_ms : 0;
     }
     g->held_ms = earlier(g->held_ms, now.wall_ms);
     g->wait_left_ms = CLOCK_WAIT_MS;
@@ -115,6 +144,7 @@ enum clock_change clock_guard_update(struct clock_guard *g, struct clock_reading
     const bool has_stepped = llabs(now.wall_ms - expected_wall_ms(g, now)) > SAVE_EVERY_MS;
     enum clock_change change = CLOCK_STEADY;
 
+    reduce_doubt(g, 0, now.running_ms - g->last.running_ms);
     if (clock_guard_sees_jump(g, now)) {
         note_jump(g, now);
         change = CLOCK_JUMPED;
@@ -149,7 +179,11 @@ enum {
     SLOW_UNTIL,
     SLOW_ERROR,
     SLOW_CORRECTED,
-    DOUBTED_FROM,
+    MAYBE_BEHIND_FROM,
+    REQUIRED_COUNT, /* The others are 0 if they are absent. */
+    DOUBT_FROM = REQUIRED_COUNT,
+    DOUBT_ERROR,
+    DOUBT_LEFT,
     SAVED_COUNT
 };
 
@@ -173,7 +207,10 @@ struct slice clock_guard_save(struct clock_guard *g, char text[CLOCK_GUARD_TEXT]
         [SLOW_UNTIL] = g->slow.until_ms,
         [SLOW_ERROR] = g->slow.error_ms,
         [SLOW_CORRECTED] = g->slow.corrected_ms,
-        [DOUBTED_FROM] = g->doubted_from_ms,
+        [MAYBE_BEHIND_FROM] = g->maybe_behind_from_ms,
+        [DOUBT_FROM] = g->doubt.from_ms,
+        [DOUBT_ERROR] = g->doubt.error_ms,
+        [DOUBT_LEFT] = g->doubt.left_ms,
     };
     size_t len = 0;
 
@@ -198,6 +235,9 @@ static bool parse(struct slice saved, int64_t values[SAVED_COUNT])
     for (size_t i = 0; i < SAVED_COUNT; i++) {
         const char *number = next + 1;
 
+        values[i] = 0;
+        if (i >= REQUIRED_COUNT && *next == ']')
+            continue;
         if (*next != (i ? ',' : '['))
             return false;
         values[i] = strtoll(number, &next, 10);
@@ -238,7 +278,10 @@ enum clock_change clock_guard_start(struct clock_guard *g, struct slice saved,
     g->slow.until_ms = values[SLOW_UNTIL];
     g->slow.error_ms = values[SLOW_ERROR];
     g->slow.corrected_ms = values[SLOW_CORRECTED];
-    g->doubted_from_ms = values[DOUBTED_FROM];
+    g->maybe_behind_from_ms = values[MAYBE_BEHIND_FROM];
+    g->doubt.from_ms = values[DOUBT_FROM];
+    g->doubt.error_ms = values[DOUBT_ERROR];
+    g->doubt.left_ms = earlier(values[DOUBT_LEFT], CLOCK_DOUBT_MS);
 
     downtime_ms = now.wall_ms - g->last.wall_ms;
     /* If a timer's pauses are always too long, every second run must still expire things. */
@@ -255,7 +298,7 @@ enum clock_change clock_guard_start(struct clock_guard *g, struct slice saved,
 
 /* ---- expiry ---------------------------------------------------------------------------------- */
 
-int64_t clock_guard_corrected(const struct clock_guard *g, int64_t written_ms)
+static int64_t without_slow_clock(const struct clock_guard *g, int64_t written_ms)
 {
     /* Some timestamps are rounded down to seconds, or come from a node whose clock jumped a moment
      * before or after ours. */
@@ -265,6 +308,16 @@ int64_t clock_guard_corrected(const struct clock_guard *g, int64_t written_ms)
     if (!is_from_slow_clock)
         return written_ms;
     return later(written_ms, earlier(written_ms + g->slow.error_ms, g->slow.corrected_ms));
+}
+
+int64_t clock_guard_corrected(const struct clock_guard *g, int64_t written_ms)
+{
+    const int64_t corrected_ms = without_slow_clock(g, written_ms);
+
+    /* After a crash, records can be later than the last reading that was saved. */
+    if (corrected_ms <= g->doubt.from_ms + SAVE_EVERY_MS + MINUTE_MS)
+        return corrected_ms + g->doubt.error_ms;
+    return corrected_ms;
 }
 
 bool clock_guard_has_expired(const struct clock_guard *g, int64_t written_ms, int64_t keep_ms)
@@ -278,8 +331,14 @@ int64_t clock_guard_expiry_time(const struct clock_guard *g, int64_t longest_ms)
 {
     const bool may_have_slow_records =
         g->slow.error_ms && g->last.wall_ms - g->slow.corrected_ms <= longest_ms;
-    const int64_t now_ms = g->last.wall_ms - (may_have_slow_records ? g->slow.error_ms : 0);
+    const bool may_have_records_in_doubt =
+        g->last.wall_ms - g->doubt.error_ms - g->doubt.from_ms <= longest_ms + SAVE_EVERY_MS;
+    int64_t now_ms = g->last.wall_ms;
 
+    if (may_have_slow_records)
+        now_ms -= g->slow.error_ms;
+    if (may_have_records_in_doubt)
+        now_ms -= g->doubt.error_ms;
     return clock_guard_is_waiting(g) ? earlier(now_ms, g->held_ms) : now_ms;
 }
 

@@ -5,8 +5,10 @@
  *
  * The guard compares the wall clock with the monotonic clock, and at startup with the last time
  * that the program has saved. After a large jump, expiry is suspended for an hour of running time.
- * The guard also remembers which timestamps were written by a clock that was behind, because they
- * look older than they are once the clock has been corrected.
+ * A forward jump then stays in doubt for a week, or until the clock returns: it does not count
+ * towards the age of earlier records, so they expire as they would have without it. The guard also
+ * remembers which timestamps were written by a clock that was behind, because they look older than
+ * they are once the clock has been corrected.
  *
  * The guard does no I/O. Its owner supplies the clock readings, and stores the saved text. */
 #pragma once
@@ -23,9 +25,10 @@ enum {
      * daylight saving time. */
     CLOCK_LARGE_JUMP_MS = 90 * MINUTE_MS,
     CLOCK_WAIT_MS = HOUR_MS,
+    CLOCK_DOUBT_MS = 7 * DAY_MS,
     /* A host may be switched off for a long weekend without its clock being suspected. */
     CLOCK_USUAL_DOWNTIME_MS = 5 * DAY_MS,
-    CLOCK_GUARD_TEXT = 320,
+    CLOCK_GUARD_TEXT = 352,
 };
 
 /* A reading of both clocks. */
@@ -52,7 +55,7 @@ struct clock_guard {
      * working hardware clock boots with the time of its last shutdown, which looks right. */
     int64_t restarted_ms;
     /* The value of restarted_ms at a forward jump that may have corrected such a clock, or 0. */
-    int64_t doubted_from_ms;
+    int64_t maybe_behind_from_ms;
 
     /* The timestamps that were written by a clock that was behind, and has been corrected. */
     struct {
@@ -60,6 +63,13 @@ struct clock_guard {
         int64_t error_ms; /* 0: there are none */
         int64_t corrected_ms;
     } slow;
+
+    /* The forward jump that is in doubt. All members are 0 if there is none. */
+    struct {
+        int64_t from_ms; /* the time before the jump */
+        int64_t error_ms;
+        int64_t left_ms; /* running time */
+    } doubt;
 };
 
 enum clock_change { CLOCK_STEADY, CLOCK_JUMPED, CLOCK_WAIT_ENDED };
@@ -86,11 +96,12 @@ static inline bool clock_guard_is_waiting(const struct clock_guard *guard)
 
 /* Returns true if a record with this timestamp is older than keep_ms, and may expire now. */
 bool clock_guard_has_expired(const struct clock_guard *guard, int64_t written_ms, int64_t keep_ms);
-/* Returns the time that the timestamp should have had. It is never earlier than the timestamp. */
+/* Returns the time that the timestamp would have by the present clock. It is never earlier than the
+ * timestamp. */
 int64_t clock_guard_corrected(const struct clock_guard *guard, int64_t written_ms);
 /* Returns the current time for expiring many records at once, as an SQL statement does. longest_ms
  * is the longest retention period among those records. After a clock that was behind has been
- * corrected, the result lags by the error for that period. */
+ * corrected, and while a jump is in doubt, the result lags by the error for that period. */
 int64_t clock_guard_expiry_time(const struct clock_guard *guard, int64_t longest_ms);
 
 /* Returns true if the last jump is probably a wrong clock, and not an ordinary downtime. */

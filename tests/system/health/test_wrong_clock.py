@@ -61,14 +61,16 @@ def london_fixture(world, calendar):
     return London(world, calendar)
 
 
-def test_the_clock_is_a_year_ahead_for_a_while(london, calendar):
+def test_the_clock_is_a_year_ahead_for_a_night(london, calendar):
     calendar.elapse(HOUR + MINUTE)
     mts_id = london.send()
     calendar.jump(YEAR)
     alert = wait_for(london.alert, 'the alert')
     assert alert['severity'] == 'warning' and 'forward by 36' in alert['text']
-    calendar.elapse(58 * MINUTE)
-    assert london.has_kept(mts_id)
+    let_the_hour_pass(calendar, london.mta)
+    calendar.elapse(14 * HOUR)
+    wait_for(lambda: 'within 6 d' in london.alert()['text'], 'the morning')
+    assert london.alert()['severity'] == 'warning' and london.has_kept(mts_id)
     calendar.jump(-YEAR)
     wait_for(lambda: 'back by 36' in london.alert()['text'], 'the second jump')
     let_the_hour_pass(calendar, london.mta)
@@ -76,17 +78,19 @@ def test_the_clock_is_a_year_ahead_for_a_while(london, calendar):
     assert london.has_kept(mts_id)
 
 
-def test_expiry_resumes_an_hour_after_a_long_outage(london, calendar):
+def test_a_long_outage_counts_after_a_week(london, calendar):
     mts_id = london.send()
     london.mta.kill()
     calendar.jump(YEAR)
     london.mta.start()
     assert wait_for(london.alert, 'the alert')['severity'] == 'warning'
     london.mta.restart()
-    calendar.elapse(55 * MINUTE)
-    assert london.alert() and london.has_kept(mts_id)
-    calendar.elapse(6 * MINUTE)
+    calendar.elapse(6 * DAY)
+    wait_for(lambda: london.alert()['severity'] == 'notice', 'the warning becomes a notice')
+    assert london.has_kept(mts_id)
+    calendar.elapse(DAY + HOUR)
     london.mta.wait_reports('ann', 1)
+    wait_for(lambda: not london.alert(), 'the alert clears')
     wait_for(lambda: not london.is_archived(mts_id), 'the archive expires')
 
 
@@ -130,9 +134,10 @@ def test_the_aftn_journal_waits_and_then_expires(circuit):
     receive_from_aftn(x, '020202')
     jump(x.calendar, YEAR, x.gateway)
     x.gateway.restart()
-    x.calendar.elapse(50 * MINUTE)
-    assert wait_for(lambda: x.journal('020202 BAAAFTAA'), 'the entry is still listed')
     let_the_hour_pass(x.calendar, x.gateway)
+    x.calendar.elapse(14 * HOUR)
+    assert wait_for(lambda: x.journal('020202 BAAAFTAA'), 'the entry is still listed')
+    x.calendar.elapse(7 * DAY)
     wait_for(lambda: not journal.rows(x.gateway, "journal WHERE origin LIKE '020202%'"), 'it is deleted')
 
 
@@ -165,6 +170,9 @@ def test_status_files_wait_and_then_expire(drop, calendar):
         drop.put('bob', 'proof-of-a-round')
         wait_for(lambda: drop.states('bob') == ['delivered'] * 2, 'both status files')
         let_the_hour_pass(calendar, drop)
+        drop.put('bob', 'proof-of-another-round')
+        wait_for(lambda: drop.states('bob') == ['delivered'] * 3, 'all status files')
+        calendar.elapse(7 * DAY)
         wait_for(lambda: not drop.statuses('bob'), 'the status files expire')
 
 
@@ -173,7 +181,9 @@ def test_runs_from_a_timer_still_expire_status_files(drop, calendar):
     drop.once()
     calendar.jump(YEAR)
     assert drop.once().states('bob') == ['delivered']
-    calendar.jump(DAY)
+    calendar.jump(4 * DAY)
+    assert drop.once().states('bob') == ['delivered']
+    calendar.jump(4 * DAY)
     assert drop.once().states('bob') == []
 
 

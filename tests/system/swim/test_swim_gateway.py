@@ -273,7 +273,7 @@ def test_the_traffic_log_is_kept_for_thirty_days(swim, tmp_path):
     assert x.gateway.traffic('--find', old.id)
     restart_after(DAY + 3600)
     x.gateway.wait_event(CLOCK_JUMPED, 2)
-    assert x.gateway.traffic('--find', old.id), 'deletion waits for an hour after a long downtime'
-    calendar.elapse(3600)
+    assert x.gateway.traffic('--find', old.id), 'a long downtime counts only after a week'
+    calendar.elapse(7 * DAY)
     wait_for(lambda: not x.gateway.traffic('--find', old.id), 'the old entry is deleted')
     assert x.gateway.traffic('--find', new.id)

@@ -67,14 +67,73 @@ static void ordinary_life_changes_nothing(void **state)
 
 static void expiry_waits_for_an_hour_of_running_time(void **state)
 {
+    const int64_t due_ms = START - KEEP;
+
     (void)state;
     assert_int_equal(jump(YEAR), CLOCK_JUMPED);
     assert_true(clock_guard_suspects_clock(&guard));
     run(HOUR_MS / 2);
     assert_int_equal(restart_after(HOUR_MS, 0), CLOCK_STEADY);
     assert_int_equal(run(HOUR_MS / 2 - 1), CLOCK_STEADY);
-    assert_expired(START, false);
+    assert_expired(due_ms, false);
     assert_int_equal(run(1), CLOCK_WAIT_ENDED);
+    assert_expired(due_ms, true);
+}
+
+static void a_forward_jump_ages_nothing_for_a_week(void **state)
+{
+    const int64_t errors[] = {HOURS(9), DAYS(3), DAYS(40), 50 * YEAR};
+
+    for (size_t i = 0; i < 2 * sizeof(errors) / sizeof(*errors); i++) {
+        const int64_t error_ms = errors[i / 2];
+        const int64_t due_in_a_week_ms = START - KEEP + DAYS(7);
+
+        start(state);
+        assert_int_equal(i % 2 ? restart_after(error_ms, 0) : jump(error_ms), CLOCK_JUMPED);
+        run(DAYS(3));
+        restart_after(0, 0);
+        run(DAYS(4) - 1);
+        assert_expired(due_in_a_week_ms - 2, true);
+        assert_expired(due_in_a_week_ms, false);
+        run(1);
+        assert_expired(due_in_a_week_ms + error_ms - 1, true);
+    }
+}
+
+static void records_after_a_forward_jump_expire_on_time(void **state)
+{
+    int64_t written_ms;
+
+    (void)state;
+    jump(YEAR);
+    run(HOURS(2));
+    written_ms = now.wall_ms;
+    run(HOUR_MS + 1);
+    assert_true(clock_guard_has_expired(&guard, written_ms, HOUR_MS));
+    assert_int_equal(clock_guard_expiry_time(&guard, HOUR_MS), now.wall_ms);
+}
+
+static void a_large_jump_stays_in_doubt_through_smaller_ones(void **state)
+{
+    (void)state;
+    jump(YEAR / 2);
+    jump(YEAR / 2);
+    run(HOURS(8));
+    restart_after(HOURS(14), 0);
+    run(HOURS(8));
+    assert_expired(START - KEEP + DAYS(2), false);
+    jump(DAYS(60) - YEAR);
+    run(HOURS(8));
+    assert_expired(START - KEEP + DAYS(2), false);
+}
+
+static void nightly_downtimes_do_not_add_up(void **state)
+{
+    (void)state;
+    for (int day = 0; day < 31; day++) {
+        restart_after(HOURS(14), 0);
+        run(HOURS(10));
+    }
     assert_expired(START, true);
 }
 
@@ -87,7 +146,7 @@ static void a_clock_that_was_ahead_leaves_no_trace(void **state)
     run(HOUR_MS);
     assert_expired(START, false);
     restart_after(YEAR, 0); /* This is not the correction of a clock that was behind. */
-    run(HOUR_MS);
+    run(CLOCK_DOUBT_MS);
     assert_expired(START + HOUR_MS, true);
 }
 
@@ -143,8 +202,11 @@ static void a_host_may_boot_with_the_time_of_its_shutdown(void **state)
     jump(DAYS(40));
     restart_after(0, 0);
     assert_int_equal(run(HOUR_MS), CLOCK_WAIT_ENDED);
+    run(KEEP - DAYS(1));
     assert_true(clock_guard_has_expired(&guard, START, KEEP));
-    assert_kept_for_its_period(written_ms);
+    assert_expired(written_ms, false);
+    run(DAYS(1));
+    assert_expired(written_ms, true);
 }
 
 static void a_forward_jump_that_is_undone_delays_nothing(void **state)
@@ -244,7 +306,9 @@ static void pauses_between_timer_runs_count_as_running_time(void **state)
     assert_int_equal(restart_after(DAYS(1), DAYS(5)), CLOCK_STEADY);
     assert_int_equal(restart_after(YEAR, DAYS(5)), CLOCK_JUMPED);
     assert_expired(START, false);
-    assert_int_equal(restart_after(DAYS(1), DAYS(5)), CLOCK_WAIT_ENDED);
+    assert_int_equal(restart_after(DAYS(4), DAYS(5)), CLOCK_WAIT_ENDED);
+    assert_expired(START, false);
+    restart_after(DAYS(4), DAYS(5));
     assert_expired(START, true);
 }
 
@@ -267,16 +331,18 @@ static void saving_is_due_regularly_and_after_a_jump(void **state)
     assert_true(clock_guard_needs_saving(&guard));
 }
 
-static void damaged_text_is_ignored_and_longer_text_is_read(void **state)
+static void damaged_text_is_ignored_and_other_lengths_are_read(void **state)
 {
     static const char *const damaged[] = {"[", "[1,2]", "{}", "[1,0,0,0,0,0,0,0,0,0,0,0,x]",
                                           "[-99999999999999999999,0,0,0,0,0,0,0,0,0,0,0,0]"};
+    static const char *const valid[] = {"[1,0,0,0,0,0,0,0,0,0,0,0,0]",
+                                        "[1,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,5]"};
 
     (void)state;
     for (size_t i = 0; i < sizeof(damaged) / sizeof(*damaged); i++)
         assert_int_equal(clock_guard_start(&guard, slice_str(damaged[i]), now, 0), CLOCK_STEADY);
-    assert_int_equal(clock_guard_start(&guard, SLICE_LIT("[1,0,0,0,0,0,0,0,0,0,0,0,0,5]"), now, 0),
-                     CLOCK_JUMPED);
+    for (size_t i = 0; i < sizeof(valid) / sizeof(*valid); i++)
+        assert_int_equal(clock_guard_start(&guard, slice_str(valid[i]), now, 0), CLOCK_JUMPED);
 }
 
 int main(void)
@@ -284,6 +350,10 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(ordinary_life_changes_nothing, start),
         cmocka_unit_test_setup(expiry_waits_for_an_hour_of_running_time, start),
+        cmocka_unit_test_setup(a_forward_jump_ages_nothing_for_a_week, start),
+        cmocka_unit_test_setup(records_after_a_forward_jump_expire_on_time, start),
+        cmocka_unit_test_setup(a_large_jump_stays_in_doubt_through_smaller_ones, start),
+        cmocka_unit_test_setup(nightly_downtimes_do_not_add_up, start),
         cmocka_unit_test_setup(a_clock_that_was_ahead_leaves_no_trace, start),
         cmocka_unit_test_setup(a_weekend_is_not_suspected_but_waits, start),
         cmocka_unit_test_setup(what_a_slow_clock_wrote_is_kept_for_its_period, start),
@@ -297,7 +367,7 @@ int main(void)
         cmocka_unit_test_setup(a_correction_may_take_several_steps, start),
         cmocka_unit_test_setup(pauses_between_timer_runs_count_as_running_time, start),
         cmocka_unit_test_setup(saving_is_due_regularly_and_after_a_jump, start),
-        cmocka_unit_test_setup(damaged_text_is_ignored_and_longer_text_is_read, start),
+        cmocka_unit_test_setup(damaged_text_is_ignored_and_other_lengths_are_read, start),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -62,7 +62,7 @@ static void a_jump_ahead_and_back_destroys_nothing(void **state)
     (void)state;
     bench_advance(b, MINUTES(30));
     bench_jump_clock(b, YEAR);
-    bench_advance(b, MINUTES(55));
+    bench_advance(b, MINUTES(14 * 60));
     assert_true(bench_has_event(b, EVENT_CLOCK_JUMPED));
     assert_intact(b, mts_id);
     bench_jump_clock(b, -YEAR);
@@ -71,7 +71,7 @@ static void a_jump_ahead_and_back_destroys_nothing(void **state)
     bench_free(&b);
 }
 
-static void expiry_resumes_an_hour_after_a_long_outage(void **state)
+static void a_long_outage_counts_after_a_week(void **state)
 {
     struct bench *b = running_bench();
     const char *mts_id = bench_submit(b, &to_both, SLICE_LIT("hello"));
@@ -81,12 +81,14 @@ static void expiry_resumes_an_hour_after_a_long_outage(void **state)
     bench_crash(b);
     bench_advance(b, MINUTES(30));
     bench_restart(b);
-    bench_advance(b, MINUTES(29));
+    bench_skip(b, DAYS(6));
+    bench_advance(b, MINUTES(70));
     assert_intact(b, mts_id);
+    bench_skip(b, DAYS(1));
     bench_advance(b, MINUTES(3));
     assert_int_equal(bench_queued(b, TO_PARIS), 0);
     bench_submit(b, &to_both, SLICE_LIT("new")); /* The newest tracking record always stays. */
-    bench_advance(b, MINUTES(30));
+    bench_advance(b, MINUTES(60));
     assert_int_equal(bench_entries(b, BOX_ANN), 2); /* the report, and the new message */
     assert_true(bench_has_event(b, EVENT_CLOCK_ACCEPTED));
     bench_free(&b);
@@ -238,7 +240,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_jump_ahead_and_back_destroys_nothing),
-        cmocka_unit_test(expiry_resumes_an_hour_after_a_long_outage),
+        cmocka_unit_test(a_long_outage_counts_after_a_week),
         cmocka_unit_test(what_was_written_while_behind_lasts_its_time),
         cmocka_unit_test(a_latest_delivery_time_does_not_wait),
         cmocka_unit_test(a_retry_does_not_wait_for_the_clock_to_catch_up),

@@ -31,16 +31,42 @@ static bool describe_wait(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* A smaller jump needs no alert after the wait. It is usually a downtime, and makes nothing expire
+ * much too early. */
+static bool describe_doubt(const struct subject *s, struct finding *f)
+{
+    const struct clock_guard *clock = mta_clock(s->c->p.mta);
+    char error[DURATION_TEXT], left[DURATION_TEXT];
+
+    if (clock->doubt.error_ms <= CLOCK_USUAL_DOWNTIME_MS)
+        return false;
+    f->fault = CLOCK_FAULT;
+    f->headline = "The clock has jumped";
+    f->since_ms = clock->last.wall_ms - (CLOCK_DOUBT_MS - clock->doubt.left_ms);
+    f->text = TEXT(
+        "The clock has jumped forward by %s. If the time is wrong, correct it within %s, "
+        "or older mail will bounce and older records will be deleted",
+        duration_text(clock->doubt.error_ms, error), duration_text(clock->doubt.left_ms, left));
+    offer(f, "command", "timedatectl status");
+    return true;
+}
+
 bool clock_has_jumped(const struct subject *s, struct finding *f)
 {
+    const struct clock_guard *clock = mta_clock(s->c->p.mta);
+    /* A jump in the evening must still be a warning in the morning. */
+    const bool is_first_day = clock->doubt.left_ms > CLOCK_DOUBT_MS - DAY_MS;
+
     f->headline = "The clock has jumped";
-    return clock_guard_suspects_clock(mta_clock(s->c->p.mta)) && describe_wait(s, f);
+    if (is_first_day && describe_doubt(s, f))
+        return true;
+    return clock_guard_suspects_clock(clock) && describe_wait(s, f);
 }
 
 bool clock_shows_downtime(const struct subject *s, struct finding *f)
 {
     f->headline = "The clock shows a long downtime";
-    return describe_wait(s, f);
+    return describe_doubt(s, f) || describe_wait(s, f);
 }
 
 bool database_clock_differs(const struct subject *s, struct finding *f)

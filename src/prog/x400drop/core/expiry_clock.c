@@ -86,7 +86,7 @@ void expiry_clock_keep(struct drop *d)
     if (clock_guard_needs_saving(clock))
         save(d);
     if (needs_warning)
-        drop_fail(d, X4_ESTATE, "%s; if the time is wrong, correct it within an hour",
+        drop_fail(d, X4_ESTATE, "%s; if the time is wrong, correct it",
                   clock_guard_describe(clock, text));
     fault_set(d, FAULT_CLOCK_JUMP, "", needs_warning);
 }
