@@ -4,9 +4,11 @@ import json
 import socket
 
 import pytest
+from harness.api import Api
 from harness.ber import integer
 from harness.mta import wait_for
 from harness.p1client import CN, MODES, NORMAL, RF, P1Error, item
+from harness.p1server import P1Server, Responder
 from harness.site import Place, fresh_address
 
 element = pytest.mark.element
@@ -103,3 +105,32 @@ def test_ip_versions_and_expedited_data(bed, version):
         client.release()
     [], [got], [] = bed.outcome()
     assert got.responsible == [two.user('bob')]
+
+
+def test_ping_sends_no_password_to_a_host_without_a_connector(bed):
+    binds = []
+
+    class Listener(Responder):
+        def credentials(self, argument):
+            binds.append(argument.encoded())
+            return super().credentials(argument)
+
+    def has_sent_password():
+        [bind] = binds
+        binds.clear()
+        return bed.here.password.encode() in bind
+
+    _, two, _ = bed.start()
+    two.server.close()
+    two.server = P1Server(two.place, None, Listener)
+    stranger = Place('stranger')
+    server = P1Server(stranger, None, Listener)
+    try:
+        answer = Api(bed.iut).post('/v1/ping', {'host': stranger.address, 'port': stranger.port})
+        assert not has_sent_password() and 'No password was sent' in answer['warning']
+        bed.iut.run('ping', stranger.address, '--port', stranger.port)
+        assert not has_sent_password()
+    finally:
+        server.close()
+    for target in ['amhsland-2'], [two.place.address, '--port', two.place.port]:
+        assert bed.iut.ctl('ping', *target)['ok'] and has_sent_password()

@@ -172,7 +172,7 @@ static void opened(struct x400_ping *p, const struct stack_open *open)
     if (problem.text)
         refuse_ping(p, problem);
     else if (!proof.signer)
-        pass(p, "name and password verified");
+        pass(p, p->is_anonymous ? "name verified" : "name and password verified");
     if (proof.signer)
         spend_token(p, proof.digest);
     else
@@ -397,11 +397,17 @@ static void gather(struct x400_ping *p)
     link_end(&p->tcp_link);
 }
 
+static uint16_t port_of(const json_t *params)
+{
+    const json_t *port = json_object_get(params, "port");
+
+    return port ? (uint16_t)json_integer_value(port) : PING_PORT;
+}
+
 static int begin_ping(struct x400_ping *p, const json_t *params)
 {
     const char *host = json_string_value(json_object_get(params, "host"));
-    const json_t *port = json_object_get(params, "port");
-    uint16_t number = port ? (uint16_t)json_integer_value(port) : PING_PORT;
+    const uint16_t number = port_of(params);
     struct io_addr addr;
 
     if (!host) {
@@ -418,19 +424,48 @@ static int begin_ping(struct x400_ping *p, const json_t *params)
     return X4_OK;
 }
 
-/* The connector to test. If only a host is given, the first one supplies name and selectors; but
- * not a removed one, which has no valid profile. */
-static const struct x400_connector *connector_for(struct x400 *x, const json_t *params)
+static bool calls_host(const struct x400_profile *profile, const json_t *params)
+{
+    const struct slice host = slice_str(json_string_value(json_object_get(params, "host")));
+
+    for (unsigned i = 0; i < profile->host_count; i++) {
+        if (profile->host[i].callable && slice_eq_nocase(slice_str(profile->host[i].name), host))
+            return profile->remote_port == port_of(params);
+    }
+    return false;
+}
+
+/* The connector to test. If only a host is given, this is the connector of that host and port.
+ * Failing that, the first connector supplies the name and selectors, and *is_borrowed is set. A
+ * removed connector has no valid profile. */
+static const struct x400_connector *connector_for(struct x400 *x, const json_t *params,
+                                                  bool *is_borrowed)
 {
     const char *dn = json_string_value(json_object_get(params, "connector"));
+    const struct x400_connector *first = NULL;
 
+    *is_borrowed = false;
     if (dn)
         return x400_find(x, dn);
     LIST_FOR(const struct x400_connector, c, &x->connectors, link) {
-        if (!c->base.removed)
+        if (c->base.removed)
+            continue;
+        if (calls_host(&c->profile, params))
             return c;
+        if (!first)
+            first = c;
     }
-    return NULL;
+    *is_borrowed = json_is_string(json_object_get(params, "host"));
+    return first;
+}
+
+/* The host may be a typing error. It gets neither the password, which partners often share, nor a
+ * signed token, which it could present to the connector's partner. */
+static void drop_credentials(struct x400_ping *p)
+{
+    p->is_anonymous = true;
+    p->profile.strong = false;
+    p->profile.local_password = p->profile.remote_password = p->profile.new_password = NULL;
 }
 
 static bool params_are_right(const json_t *params)
@@ -496,7 +531,8 @@ static int ping_draft(struct x400 *x, const struct connector_ping *request)
 int x400_ping(void *state, const struct connector_ping *request)
 {
     struct x400 *x = state;
-    const struct x400_connector *c = connector_for(x, request->params);
+    bool is_borrowed;
+    const struct x400_connector *c = connector_for(x, request->params, &is_borrowed);
     struct x400_ping *p;
     int error;
 
@@ -510,6 +546,8 @@ int x400_ping(void *state, const struct connector_ping *request)
     if (!p)
         return X4_ENOMEM;
     p->profile = c->profile;
+    if (is_borrowed)
+        drop_credentials(p);
     error = begin_ping(p, request->params);
     if (error) {
         refuse_ping(p, x400_failure(X400_CAUSE_NO_ADDRESS, x4_strerror(error)));

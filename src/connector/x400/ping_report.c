@@ -19,6 +19,9 @@ json_t *x400_ping_summary(const struct x400_ping *p, size_t sending)
 
 const char *x400_ping_warning(const struct x400_ping *p)
 {
+    if (p->is_anonymous && p->tcp_link.stack)
+        return "No password was sent, because this host has no connector. To test the password, "
+               "add a connector and test that.";
     if (p->lacks_source)
         return "This node does not have the connector's local-address, so the test used another "
                "source address. Save the connector, and test it again.";

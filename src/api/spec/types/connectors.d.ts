@@ -210,7 +210,7 @@ declare namespace Api {
 
   /**
    * A connection test. `host` and `draft` require the configure permission, because they determine
-   * where passwords are sent.
+   * where passwords are sent. Without `connector`, a host that has no connector gets no password.
    */
   interface PingRequest {
     connector?: Dn;
