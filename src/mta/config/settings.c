@@ -158,6 +158,7 @@ int mta_prepare(struct mta *mta, struct directory *directory, struct mta_setting
         s->has_lists = directory_next(directory, CONF_LIST, NULL) != NULL;
         s->has_contacts = directory_next(directory, CONF_CONTACT, NULL) != NULL;
         s->has_swim_gateway = directory_next(directory, CONF_SWIM_GATEWAY, NULL) != NULL;
+        s->has_air_traffic = conf_has_air_traffic(directory);
         s->sender_lists = count_sender_lists(mta->settings, directory);
         error = mta_routes_make(mta, s, text, size);
     }

@@ -39,7 +39,7 @@ struct mta_settings {
     const struct mta_letter_table *letter_tables; /* NULL if there are no AFTN routes */
     struct conf_rules *mail_rules;                /* NULL if the site has none */
     struct or_name rule_copier; /* the name from which their copies are redirected */
-    bool has_swim_gateway;
+    bool has_swim_gateway, has_air_traffic;
     struct mta_next_hop *next_hops; /* indexed by route target */
     size_t next_hop_count;
     struct slice *own_names; /* per-connector names of this MTA; see mta_has_own_name() */

@@ -173,9 +173,9 @@ bool mta_is_internet_source(const struct mta *mta, const char *source)
     return gateway && gateway->class_->id == CONF_GATEWAY;
 }
 
-/* Internet mail carries no air traffic messages, and anybody can begin a text with "PRI: SS". Any
- * other source may relay a real distress message, even a malformed one, and nothing in the
- * configuration need show that. */
+/* Internet mail carries no air traffic messages, and anybody can begin a text with "PRI: SS". On a
+ * site with air traffic, any other source may relay a real distress message, even a malformed
+ * one. */
 static bool is_protected_distress(const struct mta_rule_search *s)
 {
     return s->is_distress && !mta_is_internet_source(s->mta, s->source);

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "conf/directory/index/index.h"
+#include "conf/directory/index/served.h"
 #include "conf/schema/values.h"
 #include "oraddr/attr.h"
 #include "os/clock/clock.h"
@@ -361,6 +362,32 @@ bool conf_aftn_is_air_traffic(const json_t *connector)
     for (size_t i = 0; i < json_array_size(spaces) && !is_amhs; i++)
         is_amhs = is_amhs_space(x4_json_text_or(json_array_get(spaces, i), "space", ""));
     return is_amhs;
+}
+
+static bool is_in_amhs(const struct conf_object *site_or_server)
+{
+    const json_t *gdi = json_object_get(site_or_server->json, "gdi");
+
+    return strcasecmp(x4_json_text_or(gdi, "admd", ""), "ICAO") == 0;
+}
+
+bool conf_has_air_traffic(const struct directory *directory)
+{
+    const unsigned aviation =
+        CONF_AIR_GATEWAY_CLASSES | 1u << CONF_AFTN_TABLES | 1u << CONF_AFTN_USER;
+    const struct conf_object *o = NULL;
+
+    if (directory_next_of(directory, aviation, NULL))
+        return true;
+    while ((o = directory_next_of(directory, 1u << CONF_SITE | 1u << CONF_SERVER, o))) {
+        if (is_in_amhs(o))
+            return true;
+    }
+    while ((o = directory_next(directory, CONF_CONNECTOR, o))) {
+        if (conf_aftn_is_air_traffic(o->json))
+            return true;
+    }
+    return false;
 }
 
 bool conf_aftn_lacks_order(const json_t *connector)

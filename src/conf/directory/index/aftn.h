@@ -65,5 +65,8 @@ enum {
 
 /* Returns true if a connector with these attributes routes to A=ICAO or to an AFTN centre. */
 bool conf_aftn_is_air_traffic(const json_t *connector);
+/* Returns true if the configuration has an AFTN or SWIM gateway, AFTN tables, the ADMD ICAO, or a
+ * connector for air traffic. Elsewhere, "PRI: SS" is only text that anybody can write. */
+bool conf_has_air_traffic(const struct directory *directory);
 /* Returns true if the connector carries air traffic messages but does not set keep-order. */
 bool conf_aftn_lacks_order(const json_t *connector);

@@ -2,6 +2,7 @@
 /* Parses the conditions of mail rules, and works out once what each name and address in them stands
  * for. An unknown name is an error, because the rule would silently do nothing. */
 #include "base/limits.h"
+#include "conf/directory/index/aftn.h"
 #include "conf/directory/index/parties.h"
 #include "conf/directory/index/typed_address.h"
 #include "conf/directory/rules/condition.h"
@@ -298,7 +299,7 @@ static int compile_condition(struct conf_rules *rules, struct conf_rule *rule, s
     return X4_OK;
 }
 
-static int compile_rule(struct conf_rules *rules, const struct conf_object *o,
+static int compile_rule(struct conf_rules *rules, const struct conf_object *o, bool has_air_traffic,
                         struct conf_rule *out)
 {
     struct buf unused;
@@ -307,7 +308,8 @@ static int compile_rule(struct conf_rules *rules, const struct conf_object *o,
     out->object = o;
     out->action = (enum conf_rule_action)conf_enum(o, "action");
     out->is_enabled = conf_bool(o, "enabled");
-    out->applies_to_distress = out->action == CONF_COPY || conf_bool(o, "include-distress");
+    out->applies_to_distress =
+        !has_air_traffic || out->action == CONF_COPY || conf_bool(o, "include-distress");
     rules->may_redirect |= out->is_enabled && out->action == CONF_REDIRECT;
     rules->may_hold |= out->is_enabled && out->action == CONF_HOLD;
     buf_init(&unused, LIMIT_ENVELOPE);
@@ -375,6 +377,7 @@ int conf_rules_compile(const struct directory *directory, const struct conf_obje
     const struct conf_object *o = NULL;
     struct conf_rules *rules;
     size_t count = 0;
+    bool has_air_traffic;
     int error = X4_OK;
 
     *out = NULL;
@@ -385,8 +388,9 @@ int conf_rules_compile(const struct directory *directory, const struct conf_obje
     rules = new_rules(directory, count);
     if (!rules)
         return X4_ENOMEM;
+    has_air_traffic = conf_has_air_traffic(directory);
     while (!error && (o = directory_next_within(directory, site, CONF_RULE, o)))
-        error = compile_rule(rules, o, &rules->rule[rules->count++]);
+        error = compile_rule(rules, o, has_air_traffic, &rules->rule[rules->count++]);
     if (!error)
         error = route_table_seal(rules->spaces);
     if (error) {
