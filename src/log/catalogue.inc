@@ -309,7 +309,7 @@ EVENT(ORIGINATOR_BORROWED, 20130, WARNING, SECURITY,
       "Set originators on the connector to the sender addresses that this peer may use; all others are then rejected. Use * to allow any sender.")
 EVENT(ORIGINATOR_REFUSED, 20131, WARNING, SECURITY,
       "{mts-id}: message rejected because sender {originator} is not listed in the originators of {connector} (logged once an hour)",
-      "If this peer may use that sender address, add it to originators. Otherwise, inform the peer's operator.")
+      "If this peer may use that sender address, list it in originators, together with the peer's own addresses. Otherwise, inform the peer's operator. Mail in the name of a local user is in quarantine; release or delete it.")
 EVENT(EXTENSIONS_LEFT_OUT, 20140, WARNING, X400,
       "{mts-id}: sent to {connector} without its non-critical extensions: the peer rejects extensions in every encoding",
       "Only release 0.3 does this. Upgrade the node.")
@@ -385,9 +385,6 @@ EVENT(LIST_LOOP, 20302, WARNING, X400,
 EVENT(LIST_MEMBER_FAILED, 20303, WARNING, X400,
       "{mts-id}: delivery to member {to} of {list} failed: {reason}, {diagnostic} (failed members: {recipients}; notified: {told})",
       "Correct or remove the member; x400ctl list shows the route to each member.")
-EVENT(LIST_EMPTY, 20304, WARNING, X400,
-      "{mts-id}: message from {originator} was not distributed because {list} has no members",
-      "Add members to the list, or delete it so that senders get a non-delivery report.")
 EVENT(ALREADY_SERVED, 20305, INFO, X400,
       "{mts-id}: duplicate copy for {to} suppressed: the recipient is addressed more than once, for example through lists", "")
 EVENT(CIRCLE_ENDED, 20306, WARNING, X400,

@@ -4,6 +4,7 @@ import time
 
 import pytest
 from harness import apdu
+from harness.api import Api
 from harness.apdu import FOR_DELIVERY, To, extension, extensions, orname, utc
 from harness.ber import bits, integer, tlv
 from harness.received import DELIVERED, address
@@ -148,17 +149,53 @@ def test_who_is_told_of_a_member_that_fails(bed):
 @element('Use of distribution list')
 def test_what_a_delivery_report_is_about(bed):
     about = {'list': ['list'], 'members': ['ann'], 'both': ['ann', 'both']}
-    lists = dl(bed, 'empty', report_delivery_of='members')
+    lists = {}
     for name in about:
         lists |= dl(bed, name, 'ann', report_delivery_of=name)
     one, _, _ = bed.start(lists)
-    for name, expected in (about | {'empty': ['empty']}).items():
+    for name, expected in about.items():
         one.send([bed.user(name)], report=True)
         reports, [], [] = bed.outcome()
         assert outcomes(reports) == [(bed.user(user), DELIVERED) for user in expected]
         assert all((r.type_of_user == DL) == (r.address == bed.user(name))
                    for each in reports for r in each.results)
-    assert len(bed.iut.events(20304)) == 1
+
+
+@element('Use of distribution list')
+def test_mail_that_reaches_nobody_bounces(bed):
+    many = [f'empty{n}' for n in range(300)]
+    lists = dl(bed, 'wide', *many, owner='ann', report_failures_to='owner') | dl(bed, 'deep', 'wide')
+    lists |= dl(bed, 'yin', 'yang') | dl(bed, 'yang', 'yin')
+    for name in many:
+        lists |= dl(bed, name)
+    one, two, _ = bed.start(lists)
+    for name in map(bed.user, ('empty0', 'wide', 'deep', 'yin')):
+        one.send([name], report=True)
+        one.send([name], passed(two.user('theirs')), report=True)
+        one.probe([name])
+        to_sender, to_their_list, [] = bed.outcome()
+        assert (outcomes(to_sender), outcomes(to_their_list)) == ([(name, FAILURE)] * 2, [(name, FAILURE)])
+        assert Api(bed.iut).get('/v1/route', address=name)['obstacle'] == 'empty-list'
+
+
+@element('Use of distribution list')
+def test_a_list_bounces_only_if_no_member_gets_the_message(bed):
+    ann, staff, duty = bed.user('ann'), bed.user('staff'), bed.user('duty')
+    one, _, _ = bed.start(dl(bed, 'empty') | dl(bed, 'duty', 'ann') |
+                          dl(bed, 'staff', 'empty', 'duty', 'bob'))
+
+    def failures(to, *exempted):
+        names = tlv(0x31, *(orname(bed.user(name)) for name in exempted))
+        one.send(to, *([extensions(extension(EXEMPTED, names))] if exempted else []))
+        return outcomes(bed.outcome()[0])
+
+    assert failures([staff]) == failures([staff, duty]) == failures([duty, ann]) == []
+    assert failures([staff], 'ann') == failures([duty, ann], 'ann') == []
+    assert failures([duty], 'ann') == [(duty, FAILURE)]
+    assert failures([staff], 'duty', 'bob') == [(staff, FAILURE)]
+    assert [len(bed.iut.messages(user)) for user in ('ann', 'bob')] == [4, 3]
+    forecast = Api(bed.iut).get('/v1/route', address=staff, forecast='true')['forecast']
+    assert [end['outcome'] for end in forecast['recipients']] == ['reached'] * 2
 
 
 @element('Use of distribution list')

@@ -86,6 +86,7 @@ def test_a_blank_admd_finds_our_recipients(bed):
 
 def test_a_report_finds_an_originator_with_a_blank_admd(bed):
     one, two, _ = under_carrier(bed, {})
+    bed.iut.ctl('set', 'to amhsland-1', 'originators=["*"]')
     one.transfer(apdu.message(bed.user('ann'), [two.user('far')], 'id', b'content'))
     [], [relayed], [] = bed.outcome()
     two.report(relayed, UNKNOWN)

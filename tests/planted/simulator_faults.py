@@ -102,9 +102,9 @@ FAULTS = {
         ('src/mta/routing/enqueue.c', '    g->recipients[g->count++] = recipient;',
          '    g->recipients[g->count < 3 ? g->count++ : 0] = recipient;')],
     'what breaks the protocol is not reported on': [
-        ('src/mta/accept/inbound.c', 'if (error || !enough)', 'if (error || enough)')],
+        ('src/mta/accept/set_aside.c', 'if (error || !enough)', 'if (error || enough)')],
     'what breaks the protocol is not kept': [
-        ('src/mta/accept/inbound.c', '"the envelope violates the protocol");\n',
+        ('src/mta/accept/set_aside.c', '"the envelope violates the protocol");\n',
          '"the envelope violates the protocol");\n'
          '    store_end_item(w->txn, w->object_id, w->object_id);\n'
          '    if (!list_empty(&w->items)) list_remove(w->items.next);')],

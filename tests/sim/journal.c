@@ -343,7 +343,7 @@ void sim_journal_event(const struct sim_node *n, const struct event_record *r)
 {
     if (r->entry->number == EVENT_QUARANTINED)
         note_quarantined(n, r);
-    if (r->entry->number == EVENT_LIST_EXPANDED || r->entry->number == EVENT_LIST_EMPTY)
+    if (r->entry->number == EVENT_LIST_EXPANDED)
         note_expansion(n, r);
     for (size_t i = 0; i < sizeof(told) / sizeof(told[0]); i++) {
         if (told[i].event == r->entry->number)

@@ -129,21 +129,6 @@ json_t *api_get_object(struct api *api, const char *dn)
     return answer;
 }
 
-/* x400d accepts a message for a list without members and only logs that, so it names no obstacle.
- * The message goes on if the list cannot be read, as when it has just been renamed. */
-static bool lacks_members(struct api *api, const json_t *route)
-{
-    const char *list = x4_json_text(route, "list");
-    json_t *answer = list ? api_get_object(api, list) : NULL;
-    const json_t *object = json_object_get(answer, "object");
-    const json_t *members = json_object_get(object, "members");
-    const bool lacks =
-        object && (!members || (json_is_array(members) && !json_array_size(members)));
-
-    json_decref(answer);
-    return lacks;
-}
-
 static int preview(struct api *api, struct route_query q, struct why *why)
 {
     json_t *answer = NULL, *second = NULL;
@@ -156,8 +141,6 @@ static int preview(struct api *api, struct route_query q, struct why *why)
         result = get_route(api, (struct route_query){substitute, q.originator, NULL}, &second, why);
     if (!result)
         result = (int)prospect_of(substitute ? second : answer);
-    if (result == API_DELIVERABLE && lacks_members(api, substitute ? second : answer))
-        result = API_EMPTY_LIST;
     json_decref(answer);
     json_decref(second);
     return result == X4_ESYNTAX ? API_UNKNOWN : result;

@@ -108,7 +108,11 @@ const char *queue_command_refusal(const struct admin_queue_order *command, int e
         return "the message is scheduled for deferred delivery; specify \"now\" to send it earlier";
     case X4_EDENIED: return "x400d was started with --inquiry and does not send or deliver mail";
     case X4_EUNSUPP: return "the message is held or scheduled for deferred delivery";
-    case X4_EEXIST: return "no other connector is available for this message";
+    case X4_EEXIST:
+        if (command->action == ADMIN_QUEUE_RELEASE)
+            return "the sender is spoofed; if the message is genuine, first allow the sender in "
+                   "the originators of the inbound connector";
+        return "no other connector is available for this message";
     case X4_EDUP: return API_REFUSAL_IN_DOUBT;
     default: return x4_strerror(error);
     }
@@ -162,11 +166,23 @@ struct command_request {
     struct admin_queue_order command;
 };
 
+/* A decision that first had to read the store finds out late that it changes nothing. */
+static void command_ended(void *ctx, int result)
+{
+    struct command_request *r = ctx;
+
+    if (result == X4_EEXIST)
+        task_refuse(r, result, "item %lld: %s", (long long)r->command.item,
+                    queue_command_refusal(&r->command, result));
+    else
+        task_finish(r, result);
+}
+
 static void item_fetched(void *ctx, int result, size_t count)
 {
     struct command_request *r = ctx;
     const struct admin_queue_order *command = &r->command;
-    const struct mta_done done = {task_finish, r, admin_reply_user(r->task.reply)};
+    const struct mta_done done = {command_ended, r, admin_reply_user(r->task.reply)};
     const int error = result ? X4_OK : queue_command_run(r->task.c, command, done);
 
     (void)count;

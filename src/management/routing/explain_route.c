@@ -232,7 +232,7 @@ static int try_answer(struct route_request *q, struct arena *arena, json_t **out
         json_object_set_new(*out, "caveat", json_string(entry.caveat));
     if (!followed.route.no_route && followed.route.chosen >= 0)
         json_object_set_new(*out, "sending", json_boolean(followed.route.is_sending));
-    if (followed.is_originator_refused)
+    if (followed.originator_refusal)
         json_object_set_new(*out, "originator-refused", json_true());
     if (q->wants_forecast)
         json_object_set_new(*out, "forecast", forecast_json(mta_directory(mta), &forecast, arena));

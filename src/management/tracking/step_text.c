@@ -72,7 +72,7 @@ static const struct step {
     {"dead-letter", "bad", "Saved in dead-letter mailbox {name:mailbox}: {why}",
      "Report saved in dead-letter mailbox {name:mailbox}: {why}"},
     {"notified", "idle", "Notification ({kind}) sent from mailbox {name:mailbox}[ by {user}]"},
-    {"held", "off", "Held[ by {user}][ by the rule {name:rule}][ for {people:recipients}]",
+    {"held", "off", "Held[ by {user}][ by the rule {name:rule}][ for {people:recipients}][: {why}]",
      "Report held[ by {user}]"},
     {"released", "idle", "Released[ by {user}]", "Report released[ by {user}]"},
     {"rerouted", "idle", "Rerouted from {name:connector}[ by {user}]",

@@ -9,7 +9,6 @@
 #include "mta/retain/track.h"
 #include "mta/work/distress.h"
 
-#include "ber/explain.h"
 #include "mta/accept/cancel.h"
 #include "mta/accept/inbound.h"
 #include "mta/convert/convert.h"
@@ -257,7 +256,7 @@ void mta_in_drop(struct mta_in **handle)
 
 /* Writes the object. Short contents are part of it, of long ones the last chunk is still to be
  * written. It is copied, since a further round would need it again. */
-static void put_object(struct mta_in *in, struct mta_work *w)
+void mta_in_put_object(struct mta_in *in, struct mta_work *w)
 {
     if (in->pending->partial)
         store_delete_partial(w->txn, in->object_id);
@@ -268,57 +267,6 @@ static void put_object(struct mta_in *in, struct mta_work *w)
     } else {
         mta_work_put_object(w, buf_view(&in->chunk));
     }
-}
-
-/* Stores an APDU that cannot be decoded (R2.3): the peer gets its acknowledgement and stops sending
- * it, and an operator can examine it. */
-static int quarantine(struct mta_in *in, struct mta_work *w, const char *why, uint64_t at)
-{
-    struct mta_recipients nobody = {.history = w->next_history};
-    struct slice recipients;
-    struct mta_item *item;
-
-    if (!in->framing)
-        nobody.history.apdu = slice_make(w->digest, sizeof(w->digest));
-    recipients = mta_recipients_write(w->arena, &nobody);
-
-    w->kind = STORE_QUARANTINE;
-    w->apdu = (struct mts_apdu){.which = 0};
-    /* a later version may decode it, see quarantine.c */
-    w->stored = arena_dup(w->arena, in->framing ? p1_in_head(&in->split) : in->framed.stored);
-    w->root->counters->quarantined++;
-    MTA_WORK_EVENT(w, EVENT_APDU_SYNTAX, EV_STR("mts-id", w->mts_id ? w->mts_id : "-"),
-                   EV_STR("connector", w->source), EV_INT("offset", at), EV_STR("detail", why));
-    put_object(in, w);
-    item = mta_enqueue_item(w, w->mta->quarantine, recipients);
-    if (!item)
-        return X4_ENOMEM;
-    mta_enqueue_put_item(w, item, recipients, why);
-    MTA_WORK_EVENT(w, EVENT_QUARANTINED, EV_STR("mts-id", w->mts_id ? w->mts_id : "-"),
-                   EV_STR("connector", w->source), EV_INT("item", item->id), EV_STR("detail", why));
-    return X4_OK;
-}
-
-/* The APDU is complete, but cannot be decoded: keeps it, and reports as far as it is readable. The
- * object is written first, because a report may refer to its content. */
-static int salvage(struct mta_in *in, struct mta_work *w, const struct ber_error *err)
-{
-    bool enough = mta_work_salvage(w);
-    const struct mts_apdu apdu = w->apdu;
-    const char *why = ber_error_text(w->arena, &ber_type_mts_apdu, in->framed.stored, err);
-    int error;
-
-    error = quarantine(in, w, why, err->offset);
-    if (error || !enough)
-        return error;
-    w->apdu = apdu;
-    w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
-    w->is_retained = true;
-    mta_track_arrival(w, (struct mta_submitter){.user = NULL}, SLICE_NONE, &(struct ats){ATS_NONE});
-    mta_peer_learn(w, in->queue); /* or it might not be able to read the report */
-    mta_fail_all(w, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION,
-                 "the envelope violates the protocol");
-    return X4_OK;
 }
 
 static void tell(const struct mta_in *in, struct mta_work *w)
@@ -347,7 +295,7 @@ static void take_over(struct mta_in *in, struct mta_work *w)
 {
     const struct ats ats = mta_work_recognize_distress(w, mta_in_beginning(in));
 
-    put_object(in, w);
+    mta_in_put_object(in, w);
     mta_track_arrival(w, (struct mta_submitter){in->user, in->agent.mailbox, in->agent.protocol},
                       mta_in_beginning(in), &ats);
     tell(in, w);
@@ -384,8 +332,8 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
     if (error == X4_ENOMEM)
         return error;
     if (error)
-        return quarantine(in, w, p1_in_error_text(&in->split, error, w->arena),
-                          in->framed.error_at);
+        return mta_in_quarantine(in, w, p1_in_error_text(&in->split, error, w->arena),
+                                 in->framed.error_at);
     if (mta_apdu_is_repeated(w, in->apdu_digest, !in->decoding.code) &&
         !mta_resend_accept(w, in->apdu_digest))
         return w->error ? w->error : drop_duplicate(in, w);
@@ -395,7 +343,11 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
     mta_decision_count_arrival(&in->decision, in->queue, in->decoding.code ? NULL : w,
                                p1_in_head(&in->split).len + in->content_len);
     if (in->decoding.code)
-        return salvage(in, w, &in->decoding);
+        return mta_in_salvage(in, w, &in->decoding);
+    if (!mta_names_check(w, mta_in_beginning(in))) {
+        tell(in, w);
+        return mta_in_quarantine_spoofed(in, w);
+    }
     take_over(in, w);
     return X4_OK;
 }

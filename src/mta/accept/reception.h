@@ -57,6 +57,18 @@ struct mta_in {
 /* Completion callback for an outstanding transaction or read. May free the reception. */
 void mta_in_step_done(void *in, int result);
 
+/* Adds the received object to the work's transaction. */
+void mta_in_put_object(struct mta_in *in, struct mta_work *work);
+
+/* ---- set_aside.c; these return X4_OK or X4_ENOMEM -------------------------------------------- */
+
+/* Quarantines an APDU that cannot be decoded at this offset (R2.3). */
+int mta_in_quarantine(struct mta_in *in, struct mta_work *work, const char *why, uint64_t at);
+/* The same for a complete APDU, whose originator gets a report if it can be read. */
+int mta_in_salvage(struct mta_in *in, struct mta_work *work, const struct ber_error *err);
+/* Quarantines an object that has failed mta_names_check(). */
+int mta_in_quarantine_spoofed(struct mta_in *in, struct mta_work *work);
+
 /* ---- idempotency.c --------------------------------------------------------------------------- */
 
 /* Called when the commit failed on a duplicate unique key, which may be the idempotency key. Starts

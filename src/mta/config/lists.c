@@ -59,40 +59,83 @@ bool mta_party_forwards(const struct mta_party *party, struct mta_verdict *verdi
     return true;
 }
 
-static int reaches_nobody(const struct directory *directory, const struct conf_object *list,
-                          struct arena *arena)
+/* The lists that a search has found, in the order in which their members are read. */
+struct nested_lists {
+    struct buf queue; /* const struct conf_object * */
+    json_t *seen;     /* by DN */
+};
+
+static int add_nested(struct nested_lists *lists, const struct conf_object *list)
 {
-    const struct conf_object *lists[MTA_MEMBERS_AT_ONCE] = {list};
-    size_t count = 1, read = 0;
+    if (json_object_get(lists->seen, list->dn))
+        return X4_OK;
+    buf_append(&lists->queue, &list, sizeof(const struct conf_object *));
+    if (lists->queue.error || json_object_set_new_nocheck(lists->seen, list->dn, json_true()))
+        return X4_ENOMEM;
+    return X4_OK;
+}
 
-    for (size_t i = 0; i < count; i++) {
-        for (size_t n = 0; n < conf_count(lists[i], "members"); n++) {
-            struct mta_party member;
-            size_t at = 0;
+/* Returns 1 if the list has a member that is not a list, 0 if not, or X4_ENOMEM. */
+static int has_own_member(const struct directory *directory, const struct conf_object *list,
+                          struct mta_member_filter filter, struct nested_lists *lists)
+{
+    int result = 0;
 
-            if (mta_party_read(directory, lists[i], conf_item(lists[i], "members", n), arena,
-                               &member))
-                return X4_ENOMEM;
-            if (!mta_party_is_list(&member) || ++read == MTA_MEMBERS_AT_ONCE)
-                return 0;
-            while (at < count && lists[at] != member.object)
-                at++;
-            if (at == count)
-                lists[count++] = member.object;
-        }
+    for (size_t n = 0; result == 0 && n < conf_count(list, "members"); n++) {
+        struct mta_party member;
+        struct arena arena;
+
+        arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+        if (mta_party_read(directory, list, conf_item(list, "members", n), &arena, &member))
+            result = X4_ENOMEM;
+        else if (!filter.is_left_out || !filter.is_left_out(filter.ctx, &member))
+            result = mta_party_is_list(&member) ? add_nested(lists, member.object) : 1;
+        arena_free(&arena);
     }
-    return 1;
+    return result;
+}
+
+int mta_list_reaches_nobody_with(const struct directory *directory, const struct conf_object *list,
+                                 struct mta_member_filter filter)
+{
+    const size_t size = sizeof(const struct conf_object *);
+    struct nested_lists lists = {.seen = json_object()};
+    int found;
+
+    buf_init(&lists.queue, SIZE_MAX);
+    found = add_nested(&lists, list);
+    for (size_t at = 0; found == 0 && at < lists.queue.len; at += size) {
+        memcpy(&list, lists.queue.p + at, size);
+        found = has_own_member(directory, list, filter, &lists);
+    }
+    buf_free(&lists.queue);
+    json_decref(lists.seen);
+    return found < 0 ? found : !found;
 }
 
 int mta_list_reaches_nobody(const struct directory *directory, const struct conf_object *list)
 {
+    return mta_list_reaches_nobody_with(directory, list, (struct mta_member_filter){.ctx = NULL});
+}
+
+int mta_list_outermost(const struct directory *directory, struct ber_list history,
+                       const struct conf_object **list)
+{
+    const struct mts_dl_expansion *passed = history.items;
     struct arena arena;
-    int result;
+    int error = X4_OK;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    result = reaches_nobody(directory, list, &arena);
+    for (size_t n = history.count; n > 0 && history.count - n < MTA_LIST_DEPTH; n--) {
+        struct mta_party party;
+
+        error = mta_party_of(directory, &passed[n - 1].name, &arena, &party);
+        if (error || !mta_party_is_list(&party))
+            break;
+        *list = party.object;
+    }
     arena_free(&arena);
-    return result;
+    return error;
 }
 
 int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_list history,

@@ -35,10 +35,20 @@ bool mta_party_is_list(const struct mta_party *party);
 bool mta_party_forwards(const struct mta_party *party, struct mta_verdict *verdict);
 
 /* Returns 1 if the list is empty, or contains only lists that reach nobody either. Otherwise it
- * returns 0, or X4_ENOMEM. To bound the cost, it reads at most MTA_MEMBERS_AT_ONCE members and then
- * returns 0. */
+ * returns 0, or X4_ENOMEM. */
 int mta_list_reaches_nobody(const struct directory *directory, const struct conf_object *list);
-#define MTA_TO_AN_EMPTY_LIST "redirected to a list without members"
+struct mta_member_filter {
+    bool (*is_left_out)(void *ctx, const struct mta_party *member);
+    void *ctx;
+};
+/* The same, without the members that the filter leaves out. */
+int mta_list_reaches_nobody_with(const struct directory *directory, const struct conf_object *list,
+                                 struct mta_member_filter filter);
+#define MTA_TO_AN_EMPTY_LIST "the list has no members who can receive the message"
+/* If an expansion history ends with local lists, sets *list to the first of these. An empty list
+ * causes a bounce only if that outer list reaches nobody either. X4_ENOMEM. */
+int mta_list_outermost(const struct directory *directory, struct ber_list history,
+                       const struct conf_object **list);
 
 /* Appends the list to the history, and makes that the dl-expansion-history of the copy. */
 int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_list history,

@@ -24,7 +24,11 @@ struct mta_delivery {
     bool is_borrowed; /* the originator address is spoofed */
 };
 
-enum { MTA_BORROWED_ORIGINATOR = 1, MTA_BORROWED_LIST = 2 };
+enum {
+    MTA_BORROWED_ORIGINATOR = 1,
+    MTA_BORROWED_LIST = 2,
+    MTA_BORROWED_ALTERED = 4, /* a local sender's message has come back with another content */
+};
 
 /* The senders of a message, for delivery restrictions (config/restrictions.h). */
 struct mta_senders {

@@ -5,7 +5,11 @@
  * Lists and redirections legitimately produce such mail, and record this in the message's
  * histories. A peer can forge a history, however, so a history only suppresses the warning. To pass
  * accept-from, the message must previously have left this MTA with the same sender. Marks in the
- * store's digest table prove this. */
+ * store's digest table prove this.
+ *
+ * All mail of our own mailboxes and lists originates here. If it has not (own_mail.c), it is
+ * quarantined. A bounce would go to the user whose name was misused, and the mail cannot be
+ * discarded either: it may be genuine, and its records lost in a restore. */
 #include "base/units.h"
 #include "mta/decide/decide.h"
 #include "mta/routing/former_holder.h"
@@ -40,20 +44,16 @@ void mta_names_note_exit(struct mta_work *w)
     const struct mta_settings *s = w->mta->settings;
     uint8_t key[MTA_DIGEST] = {0};
 
-    if (!s->sender_lists || !w->routing.group_count)
+    if (!w->routing.group_count)
         return;
-    for (unsigned n = 0; n < MTA_SENDERS; n++) {
+    /* Without sender lists, no other MTA is entitled to a local sender. */
+    if (s->sender_lists || *w->root->source == '\0')
+        mta_own_mail_note_exit(w);
+    for (unsigned n = 0; s->sender_lists && n < MTA_SENDERS; n++) {
         if (sender(w, n) && !(w->next_history.borrowed & (1 << n)))
             mta_lookups_use(mta_work_lookups(w), exit_mark(w, sender(w, n), key), MTA_DIGEST_PUT,
                             mta_wall(w->mta) + s->duplicate_ms);
     }
-}
-
-/* All mail from our own mailboxes originates here. If such a message has no tracking record, it
- * cannot have returned through a list or by forwarding, whatever its histories say. */
-static bool has_local_originator(struct mta_work *w)
-{
-    return mta_work_mailbox(w, &sender(w, 0)->address) != NULL;
 }
 
 /* Returns true if the histories show that a list or recipient behind the connector forwarded the
@@ -83,12 +83,8 @@ static bool history_shows_forwarding(struct mta_work *w, const struct conf_objec
 static bool seems_forwarded(struct mta_work *w)
 {
     const struct mts_envelope *env = mta_work_envelope(w);
-    const bool is_tracked =
-        mta_lookup_first_track(mta_work_lookups(w), slice_str(w->mts_id)) != MTS_NO_TIME;
 
-    if (has_local_originator(w))
-        return is_tracked;
-    if (is_tracked)
+    if (mta_lookup_first_track(mta_work_lookups(w), slice_str(w->mts_id)) != MTS_NO_TIME)
         return true;
     for (size_t i = 0; i < env->trace.count; i++) {
         if (mts_has_actions(&BER_ITEM(env->trace, struct mts_trace_element, i)->info.other_actions))
@@ -138,29 +134,42 @@ static const struct conf_object *record_if_spoofed(struct mta_work *w,
     return owner;
 }
 
-bool mta_names_admit(struct mta_work *w)
+static void warn(struct mta_work *w, const struct conf_object *connector,
+                 const struct conf_object *owner, bool is_rejected)
 {
-    const struct mta_settings *s = w->mta->settings;
-    const struct conf_object *connector =
-        *w->source ? directory_find(s->directory, mta_current_source(w)) : NULL;
-    const struct conf_object *owner;
-    bool is_rejected;
-
-    if (!connector)
-        return true;
-    record_if_spoofed(w, connector, 1);
-    owner = record_if_spoofed(w, connector, 0);
-    if (!owner)
-        return true;
-    is_rejected = mta_connector_refuses_spoofing(connector);
-    /* A history can be forged, so it must not bypass the connector's originators attribute. */
-    if (!is_rejected && !has_local_originator(w) && history_shows_forwarding(w, connector))
-        return true;
     if (is_warning_due(w, owner, is_rejected))
         MTA_WORK_EVENT(w, is_rejected ? EVENT_ORIGINATOR_REFUSED : EVENT_ORIGINATOR_BORROWED,
                        EV_STR("mts-id", w->mts_id), EV_STR("connector", connector->dn),
                        EV_STR("originator", mta_work_originator(w)),
                        EV_STR("to", mta_work_recipients(w)),
                        EV_STR("owner", owner == connector ? NULL : conf_dn_leaf(owner->dn)));
-    return !is_rejected;
+}
+
+bool mta_names_check(struct mta_work *w, struct slice beginning)
+{
+    const struct conf_object *connector =
+        *w->source ? directory_find(mta_directory(w->mta), mta_current_source(w)) : NULL;
+    const struct conf_object *owner;
+    enum mta_origin origin = MTA_FROM_HERE;
+
+    if (!connector || w->kind == STORE_REPORT)
+        return true;
+    record_if_spoofed(w, connector, 1);
+    owner = record_if_spoofed(w, connector, 0);
+    if (!owner)
+        return true;
+    if (mta_local_sender(w, sender(w, 0)) && !mta_is_own_gateway(w, connector))
+        origin = mta_own_mail_recognize(w, beginning);
+    if (origin == MTA_NOT_FROM_HERE) {
+        w->next_history.borrowed = 0; /* The check is repeated when the item is released. */
+        warn(w, connector, owner, true);
+        return false;
+    }
+    if (origin == MTA_FROM_HERE_BUT_ALTERED)
+        w->next_history.borrowed |= MTA_BORROWED_ALTERED;
+    /* A history can be forged, so it must not bypass the connector's originators attribute. */
+    w->decide.is_originator_refused = mta_connector_refuses_spoofing(connector);
+    if (w->decide.is_originator_refused || !history_shows_forwarding(w, connector))
+        warn(w, connector, owner, w->decide.is_originator_refused);
+    return true;
 }

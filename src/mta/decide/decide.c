@@ -72,7 +72,7 @@ static bool is_inadmissible(struct mta_work *w, const struct mta_tested_message 
     if (r->text)
         return true;
     *r = (struct mta_refusal){MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC, MTA_ORIGINATOR_REFUSED};
-    return !mta_names_admit(w);
+    return w->decide.is_originator_refused;
 }
 
 /* ---- recipients ------------------------------------------------------------------------------ */
@@ -349,6 +349,10 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
         to_mailbox(w, i, mailbox);
     else if (!choice.queue)
         no_way(w, i, choice.why);
+    else if (w->next_history.borrowed & MTA_BORROWED_ALTERED)
+        mta_fail_recipient(w, i, MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC,
+                           "another MTA sent the message back with a changed content, so it was "
+                           "not relayed in the originator's name");
     else if (mta_loop_is_found(w, i, &choice))
         mta_fail_loop(w, i);
     else

@@ -30,11 +30,25 @@ int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope 
 
 /* ---- borrowed_names.c ------------------------------------------------------------------------ */
 
-/* Records which senders of a new message or probe are spoofed, and logs a warning. Returns false if
- * the connector's originators attribute rejects the message. */
-bool mta_names_admit(struct mta_work *work);
+/* Records which senders of a new object are spoofed, and logs a warning. Call it before
+ * mta_decide(), with the beginning of the content. Returns false if the object belongs in
+ * quarantine instead. */
+bool mta_names_check(struct mta_work *work, struct slice beginning);
 /* Remembers the senders of a message that has been routed, in case it comes back. */
 void mta_names_note_exit(struct mta_work *work);
+
+/* ---- own_mail.c ------------------------------------------------------------------------------ */
+
+enum mta_origin {
+    MTA_NOT_FROM_HERE,
+    MTA_FROM_HERE_BUT_ALTERED, /* the peer may have forged the content, so it must not be relayed */
+    MTA_FROM_HERE,
+};
+
+/* Remembers the content of a message that has been routed, if its originator is local. */
+void mta_own_mail_note_exit(struct mta_work *work);
+/* Finds out whether the local originator of an inbound message or probe has really sent it. */
+enum mta_origin mta_own_mail_recognize(struct mta_work *work, struct slice beginning);
 
 /* ---- failure.c ------------------------------------------------------------------------------- */
 
@@ -57,3 +71,10 @@ void mta_fail_finally(struct mta_work *work, uint32_t recipient, int64_t diagnos
 /* If the recipient is a local list, expands it, rejects it or answers the probe. Returns false if
  * it is not a local list. */
 bool mta_expand(struct mta_work *work, uint32_t recipient);
+
+/* ---- empty_list.c ---------------------------------------------------------------------------- */
+
+/* Returns true if the recipient must bounce because its list reaches nobody. This is not so for an
+ * empty list within a local list that has other members. */
+bool mta_list_is_dead_end(struct mta_work *work, uint32_t recipient,
+                          const struct conf_object *list);

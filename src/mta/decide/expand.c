@@ -284,7 +284,7 @@ static void fail(struct mta_work *w, const struct expansion *x, int error)
 
 static void finish(struct mta_work *w, const struct expansion *x)
 {
-    MTA_WORK_EVENT(w, x->next ? EVENT_LIST_EXPANDED : EVENT_LIST_EMPTY, EV_STR("mts-id", w->mts_id),
+    MTA_WORK_EVENT(w, EVENT_LIST_EXPANDED, EV_STR("mts-id", w->mts_id),
                    EV_STR("originator", mta_work_originator(w)), EV_STR("list", x->list->dn),
                    EV_INT("recipients", x->served), EV_INT("members", x->next));
     /* The members that were left out may be the very ones whose copies have come back. */
@@ -392,15 +392,6 @@ static bool accepts(struct mta_work *w, uint32_t i, const struct conf_object *li
     return !r.error && !r.why;
 }
 
-static bool reaches_nobody(struct mta_work *w, const struct conf_object *list)
-{
-    const int result = mta_list_reaches_nobody(mta_directory(w->mta), list);
-
-    if (result < 0)
-        w->error = result;
-    return result > 0;
-}
-
 /* Ends a recipient that leads to a list which has already had the message. That is no failure,
  * unless the list's members are redirected back to it and none is left to take the message. A
  * courtesy copy comes from a member who has taken it. */
@@ -445,10 +436,10 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
     arena_free(&scratch);
     if (is_loop || mta_dedup_has_copy(w, i, list->dn)) {
         end_second_visit(w, i, list, is_loop);
-    } else if (mta_is_redirected(w, i) && reaches_nobody(w, list)) {
-        refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, MTA_TO_AN_EMPTY_LIST);
     } else if (accepts(w, i, list, history.count)) {
-        if (w->kind == STORE_PROBE)
+        if (mta_list_is_dead_end(w, i, list))
+            refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, MTA_TO_AN_EMPTY_LIST);
+        else if (w->kind == STORE_PROBE)
             answer_probe(w, i, list);
         else if (mta_resubmission_ends_loop(w, i))
             mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,

@@ -99,7 +99,7 @@ static int make_further(struct mta_work *parent, struct mta_work *runner,
     **out = (struct further){{.step = decide_further, .release = release_further}, stored};
     (*out)->borrowed = parent->next_history.borrowed;
     if (actions == MTS_DL_OPERATION) /* now the last list is our own */
-        (*out)->borrowed &= MTA_BORROWED_ORIGINATOR;
+        (*out)->borrowed &= ~MTA_BORROWED_LIST;
     parent->root->decide.derived_octets += stored.len;
     return X4_OK;
 }

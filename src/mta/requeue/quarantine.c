@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An APDU that cannot be decoded is kept in quarantine. This reads as much of it as possible for
- * display, and carries out an operator's command to process it again or to return it to its
- * originator. Processing it again may succeed with a later version of x400d or a higher limit. */
+/* An APDU that cannot be decoded, or that misuses a local sender's address, is kept in quarantine.
+ * This reads as much of it as possible for display, and carries out an operator's command to
+ * process it again or to return it to its originator. Processing it again may succeed with a later
+ * version of x400d or another configuration. */
 #include "mta/decide/decide.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"
@@ -52,6 +53,8 @@ static bool decide_release(struct mta_work *w, const struct mta_command *command
 
     if (!mta_item_check_content(w))
         return true;
+    if (!mta_names_check(w, beginning))
+        return false;
     mta_work_recognize_distress(w, beginning);
     w->from_other_md = false; /* the trace decides, see decide.c */
     w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(w->mta)};

@@ -426,6 +426,12 @@ void mta_track_failed(struct mta_work *w, const struct mts_outcome *outcome)
                   mts_diagnostic_text(outcome->diagnostic), "detail", outcome->supplementary));
 }
 
+void mta_track_quarantined(struct mta_work *w, const char *why)
+{
+    track_with_recipients(w, (struct mta_tracked){.action = "held"},
+                          json_pack("{s:s}", "why", why));
+}
+
 void mta_track_command(struct mta_work *w, const char *action, const char *user)
 {
     if (user && w->mts_id)

@@ -53,6 +53,7 @@ void mta_track_deliverable(struct mta_work *work, uint32_t recipient, const char
 void mta_track_members(struct mta_work *work, const char *list, const struct ber_list *recipients,
                        bool is_signature_removed, struct arena *arena);
 void mta_track_failed(struct mta_work *work, const struct mts_outcome *outcome);
+void mta_track_quarantined(struct mta_work *work, const char *why);
 /* Records an operator's command on the work's item. Does nothing if `user` is NULL. */
 void mta_track_command(struct mta_work *work, const char *action, const char *user);
 struct mta_tracked {

@@ -8,7 +8,6 @@
 #include "mta/config/lists.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
-#include "mta/routing/name_owner.h"
 
 /* A recipient that is still to be followed. */
 struct branch {
@@ -282,9 +281,9 @@ static void follow(struct walk *w, struct branch *b)
 
     if (!is_ok(w, mta_route_resolve_with_rules(w->lookups, b->question, w->arena, &r)))
         return;
-    if (r.is_originator_refused) {
+    if (r.originator_refusal) {
         add_end(w, (struct mta_forecast_end){.address = *b->question.to,
-                                             .why = MTA_ORIGINATOR_REFUSED,
+                                             .why = r.originator_refusal,
                                              .obstacle = MTA_OBSTACLE_OTHER,
                                              .is_direct = true});
         return;

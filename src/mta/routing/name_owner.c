@@ -144,22 +144,42 @@ static bool is_from_control_position(struct arrival *a, const struct or_name *na
     return false;
 }
 
+static bool is_peer_in_own_domain(const struct arrival *a)
+{
+    const struct mts_gdi *own = &a->settings->identity.gdi;
+
+    if (a->hop.has_domain)
+        return a->hop.trace != MTA_TRACE_EXTERNAL;
+    return mts_trace_ends_with(&a->envelope->trace, own) &&
+           !mta_has_only_foreign_spaces(a->connector, own);
+}
+
+/* An AFTN or SWIM gateway also has reasons to send in a local user's name, for example when its
+ * operator diverts a message. Its mail may pass another MTA of our domain on the way here. */
+static bool is_own_gateway(struct arrival *a)
+{
+    const struct directory *d = a->settings->directory;
+    const struct conf_object *o = NULL;
+
+    while ((o = directory_next_of(d, CONF_AIR_GATEWAY_CLASSES, o))) {
+        const struct conf_object *own = direct_connector(a, o);
+
+        if (own ? is_same_peer(a, own) : is_peer_in_own_domain(a))
+            return true;
+    }
+    return find_internet_gateway(a) != NULL;
+}
+
 /* MTAs in our own domain may relay mail from each other and from their partners, regardless of our
  * own routes to those senders. */
 static bool is_from_other_site(struct arrival *a, bool is_in_own_domain)
 {
-    const struct ber_list *trace = &a->envelope->trace;
-    const struct mts_gdi *own = &a->settings->identity.gdi;
-    bool is_inside;
+    const bool is_inside = is_peer_in_own_domain(a);
 
-    if (a->hop.has_domain)
-        is_inside = a->hop.trace != MTA_TRACE_EXTERNAL;
-    else
-        is_inside =
-            mts_trace_ends_with(trace, own) && !mta_has_only_foreign_spaces(a->connector, own);
     if (is_in_own_domain)
         return is_inside || a->hop.own_domain_beyond || find_internet_gateway(a);
-    return is_inside && !mts_trace_begins_with(trace, own) && !find_internet_gateway(a);
+    return is_inside && !mts_trace_begins_with(&a->envelope->trace, &a->settings->identity.gdi) &&
+           !find_internet_gateway(a);
 }
 
 static bool is_in_domain_of(const struct mta_next_hop *hop, const struct or_address *address)
@@ -275,28 +295,73 @@ const struct conf_object *mta_name_owner(struct mta_work *w, const struct conf_o
     return owner;
 }
 
+static int find_local_sender(const struct mta *mta, const struct mta_party *party,
+                             const struct conf_object **out)
+{
+    *out = party->object;
+    return mta_party_is_list(party) ? X4_OK : mta_find_mailbox(mta, &party->name.address, out);
+}
+
+const struct conf_object *mta_local_sender(struct mta_work *w, const struct or_name *name)
+{
+    const struct mta_party party = mta_work_party(w, name);
+    const struct conf_object *sender;
+    const int error = find_local_sender(w->mta, &party, &sender);
+
+    if (error)
+        w->error = error;
+    return sender;
+}
+
+bool mta_is_own_gateway(struct mta_work *w, const struct conf_object *connector)
+{
+    struct arrival a = {w->mta, mta_work_envelope(w), &w->error, w->mta->settings, connector};
+    bool is_gateway;
+
+    mta_describe_next_hop(w->mta, connector->dn, &a.hop);
+    arena_init(&a.arena, LIMIT_ENVELOPE_ARENA);
+    is_gateway = is_own_gateway(&a);
+    arena_free(&a.arena);
+    return is_gateway;
+}
+
 bool mta_connector_refuses_spoofing(const struct conf_object *connector)
 {
     return conf_count(connector, "originators") > 0;
 }
 
+static const char *find_refusal(struct arrival *a, const struct mta_party *party)
+{
+    const struct conf_object *sender;
+    bool is_quarantined;
+
+    if (!is_ok(a, find_local_sender(a->mta, party, &sender)))
+        return NULL;
+    is_quarantined = sender && !is_own_gateway(a);
+    if (!is_quarantined && !mta_connector_refuses_spoofing(a->connector))
+        return NULL;
+    if (!find_owner(a, &party->name, *party))
+        return NULL;
+    return is_quarantined ? MTA_ORIGINATOR_IS_LOCAL : MTA_ORIGINATOR_REFUSED;
+}
+
 int mta_connector_refuses_originator(struct mta *mta, const char *dn,
-                                     const struct mts_envelope *envelope)
+                                     const struct mts_envelope *envelope, const char **why)
 {
     const struct directory *directory = mta->settings->directory;
     int error = X4_OK;
     struct arrival a = {mta, envelope, &error, mta->settings, directory_find(directory, dn)};
     struct mta_party party;
-    bool is_refused;
 
-    if (!a.connector || !mta_connector_refuses_spoofing(a.connector))
-        return 0;
+    *why = NULL;
+    if (!a.connector)
+        return X4_OK;
     mta_describe_next_hop(mta, dn, &a.hop);
     arena_init(&a.arena, LIMIT_ENVELOPE_ARENA);
-    is_refused = is_ok(&a, mta_party_of(directory, &envelope->originator, &a.arena, &party)) &&
-                 find_owner(&a, &envelope->originator, party);
+    if (is_ok(&a, mta_find_party(mta->settings, &envelope->originator, &a.arena, &party)))
+        *why = find_refusal(&a, &party);
     arena_free(&a.arena);
-    return error ? error : is_refused;
+    return error;
 }
 
 int mta_check_spoofed_relay(struct mta *mta, const struct mta_next_hop *hop,

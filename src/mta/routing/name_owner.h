@@ -11,14 +11,22 @@
 const struct conf_object *mta_name_owner(struct mta_work *work, const struct conf_object *connector,
                                          const struct or_name *name);
 
-#define MTA_ORIGINATOR_REFUSED "the sending MTA is not allowed to use this originator address"
+/* Returns the local mailbox or list that has this address, or NULL. */
+const struct conf_object *mta_local_sender(struct mta_work *work, const struct or_name *name);
+/* Returns true if the connector leads to an Internet, AFTN or SWIM gateway of ours. */
+bool mta_is_own_gateway(struct mta_work *work, const struct conf_object *connector);
 
-/* Returns true if mail with a spoofed originator bounces, rather than causing only a warning. */
+#define MTA_ORIGINATOR_REFUSED "the sending MTA is not allowed to use this originator address"
+#define MTA_ORIGINATOR_IS_LOCAL                                                                    \
+    "spoofed sender: the originator is a local address, but the message was not sent from here"
+
+/* Returns true if mail with any spoofed originator is refused, and not only that with a local one.
+ */
 bool mta_connector_refuses_spoofing(const struct conf_object *connector);
-/* Both tests together, for a hypothetical message that arrives on the connector with this DN.
- * Returns 1 if the message bounces, 0 if not, or X4_ENOMEM. */
+/* All tests together, for a hypothetical new message that arrives on the connector with this DN.
+ * Sets *why to one of the texts above, or to NULL if the originator passes. X4_ENOMEM. */
 int mta_connector_refuses_originator(struct mta *mta, const char *dn,
-                                     const struct mts_envelope *envelope);
+                                     const struct mts_envelope *envelope, const char **why);
 
 /* Applies an Internet gateway's relay-from to a spoofed sender, which the gateway itself cannot
  * recognize. Returns X4_EDENIED if the next hop is such a gateway and the recipient is not open to

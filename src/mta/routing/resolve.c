@@ -218,25 +218,41 @@ static int follow_redirection(struct resolution *r, const char *dn, const char *
     return error ? error : follow(r);
 }
 
+/* As in decide/empty_list.c. Returns 1 if the mail bounces, 0 if not, or X4_ENOMEM. */
+static int is_dead_end(const struct resolution *r, const struct conf_object *list,
+                       struct ber_list passed)
+{
+    const struct directory *directory = mta_directory(r->lookups->mta);
+    const int is_empty = mta_list_reaches_nobody(directory, list);
+
+    if (is_empty <= 0 ||
+        mts_extension_find(&r->mail.recipient.extensions, MTS_EXT_REDIRECTION_HISTORY))
+        return is_empty;
+    if (mta_list_outermost(directory, passed, &list))
+        return X4_ENOMEM;
+    return mta_list_reaches_nobody(directory, list);
+}
+
 static int end_at_list(struct resolution *r, const struct conf_object *list)
 {
-    struct mta *mta = r->lookups->mta;
-    const int is_empty = r->out->count ? mta_list_reaches_nobody(mta_directory(mta), list) : 0;
     struct mta_list_refusal refusal;
     struct ber_list passed;
-    const int error = mts_extension_get(&r->mail.envelope.extensions, MTS_EXT_DL_EXPANSION_HISTORY,
-                                        r->arena, &passed);
+    int result = mts_extension_get(&r->mail.envelope.extensions, MTS_EXT_DL_EXPANSION_HISTORY,
+                                   r->arena, &passed);
 
     r->out->route = (struct mta_route_explained){.list = list->dn, .chosen = -1};
-    if (is_empty < 0 || error == X4_ENOMEM)
-        return X4_ENOMEM;
-    if (is_empty)
-        return end_at(r, MTA_OBSTACLE_EMPTY_LIST, MTA_TO_AN_EMPTY_LIST);
-    refusal = mta_list_refusal(mta, list, senders_of(r), r->question.content_len,
-                               error ? 0 : passed.count);
-    if (refusal.error || !refusal.why)
+    if (result == X4_ENOMEM)
+        return result;
+    if (result)
+        passed = (struct ber_list){.count = 0};
+    refusal = mta_list_refusal(r->lookups->mta, list, senders_of(r), r->question.content_len,
+                               passed.count);
+    if (refusal.error)
         return refusal.error;
-    return end_at(r, MTA_OBSTACLE_RESTRICTED, refusal.why);
+    if (refusal.why)
+        return end_at(r, MTA_OBSTACLE_RESTRICTED, refusal.why);
+    result = is_dead_end(r, list, passed);
+    return result > 0 ? end_at(r, MTA_OBSTACLE_EMPTY_LIST, MTA_TO_AN_EMPTY_LIST) : result;
 }
 
 /* X.411 has one diagnostic for a mailbox that is disabled and for one that is full. */
@@ -353,22 +369,23 @@ static int follow(struct resolution *r)
 static int test_originator(struct resolution *r, const struct mta_route_question *q)
 {
     struct mta_question_mail mail;
-    int is_refused;
+    const char **why = &r->out->originator_refusal;
+    int error;
 
     if (!q->from || !mta_question_has_originator(q) || mta_question_is_passed_on(q))
         return X4_OK;
     mta_question_mail(q, &mail);
-    is_refused = mta_connector_refuses_originator(r->lookups->mta, q->from, &mail.envelope);
-    if (is_refused <= 0)
-        return is_refused;
-    r->out->is_originator_refused = true;
-    return r->out->route.no_route ? X4_OK : end_at(r, MTA_OBSTACLE_OTHER, MTA_ORIGINATOR_REFUSED);
+    error = mta_connector_refuses_originator(r->lookups->mta, q->from, &mail.envelope, why);
+    if (error || !*why || r->out->route.no_route)
+        return error;
+    return end_at(r, MTA_OBSTACLE_OTHER, *why);
 }
 
 /* As in real mail, a message from the Internet cannot claim to be a distress message. */
 static bool is_distress_traffic(const struct mta *mta, const struct mta_route_question *q)
 {
-    return q->is_distress && !(q->from && mta_is_internet_source(mta, q->from));
+    return q->is_distress && mta->settings->has_air_traffic &&
+           !(q->from && mta_is_internet_source(mta, q->from));
 }
 
 /* Sets no_route in the result if the message fails for all recipients. */
@@ -432,7 +449,7 @@ static void clear_result(struct mta_route_resolved *out)
     out->count = out->rule_count = 0;
     out->rules = NULL;
     out->rejected_by = NULL;
-    out->is_originator_refused = false;
+    out->originator_refusal = NULL;
     out->closed_gateway = NULL;
     out->internet_address = NULL;
     out->default_recipient = out->copy_to = NULL;

@@ -15,7 +15,7 @@ enum mta_obstacle {
     MTA_OBSTACLE_DISABLED,
     MTA_OBSTACLE_FULL,
     MTA_OBSTACLE_LOOP,
-    MTA_OBSTACLE_EMPTY_LIST, /* the mailbox forwards to a list without recipients */
+    MTA_OBSTACLE_EMPTY_LIST, /* the list reaches nobody */
     MTA_OBSTACLE_RELAY,      /* an Internet gateway does not relay for the originator */
     MTA_OBSTACLE_SIZE,       /* the size limit of a mailbox, or of this MTA */
     MTA_OBSTACLE_OTHER,      /* any other test; the API has no name for it */
@@ -46,7 +46,7 @@ struct mta_route_resolved {
     size_t rule_count;
     /* The remaining members are also set only by mta_route_resolve_with_rules(). */
     const struct conf_rule *rejected_by;
-    bool is_originator_refused; /* by the connector that the message comes from */
+    const char *originator_refusal; /* by the connector that the message comes from; or NULL */
     /* The question for the final address, with the redirections in its envelope. */
     struct mta_route_question last;
     /* The gateway that would not relay for the originator or, if the question names no originator,

@@ -318,13 +318,28 @@ struct slice mta_lookup_note(struct mta_lookups *a, const struct store_note_rang
     return f->u.note.json;
 }
 
-int64_t mta_lookup_first_track(struct mta_lookups *a, struct slice mts_id)
+/* Returns NULL until the records have been fetched. */
+static const struct mta_fact_lookup *tracked(struct mta_lookups *a, struct slice mts_id)
 {
     struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_TRACK, mts_id);
 
     if (f)
         f->is_guessed = !f->is_fetched;
-    return f && f->is_fetched ? f->u.track_ms : MTS_NO_TIME;
+    return f && f->is_fetched ? f : NULL;
+}
+
+int64_t mta_lookup_first_track(struct mta_lookups *a, struct slice mts_id)
+{
+    const struct mta_fact_lookup *f = tracked(a, mts_id);
+
+    return f ? f->u.track.first_ms : MTS_NO_TIME;
+}
+
+struct slice mta_lookup_arrival(struct mta_lookups *a, struct slice mts_id)
+{
+    const struct mta_fact_lookup *f = tracked(a, mts_id);
+
+    return f ? f->u.track.arrival : SLICE_NONE;
 }
 
 int mta_lookup_check_content(struct mta_lookups *a, int64_t object_id, uint64_t len)

@@ -114,6 +114,8 @@ void mta_lookups_add_entry(struct mta_lookups *lookups, const char *mailbox, boo
 struct slice mta_lookup_note(struct mta_lookups *lookups, const struct store_note_range *range);
 /* The time of the first tracking record of a message; MTS_NO_TIME: there is none. */
 int64_t mta_lookup_first_track(struct mta_lookups *lookups, struct slice mts_id);
+/* The JSON detail of the tracking record of a message's first arrival, or an absent slice. */
+struct slice mta_lookup_arrival(struct mta_lookups *lookups, struct slice mts_id);
 /* Like store_check_content(), for one object only. X4_EAGAIN: it has not been fetched yet. */
 int mta_lookup_check_content(struct mta_lookups *lookups, int64_t object_id, uint64_t len);
 /* Returns the first chunk of the checked content, which is empty until the check has passed. Call

@@ -166,13 +166,22 @@ static int read_notes(struct store *reader, struct wanted_fact *q, size_t count)
     return error;
 }
 
-static bool take_track(void *fact, const struct store_track *record)
+static bool take_track(void *fact_wanted, const struct store_track *record)
 {
-    struct mta_fact_lookup *f = fact;
+    const struct wanted_fact *q = fact_wanted;
+    const bool is_arrival = slice_eq(record->action, SLICE_LIT("submitted")) ||
+                            slice_eq(record->action, SLICE_LIT("transfer-in"));
 
-    if (slice_eq(record->mts_id, f->key))
-        f->u.track_ms = record->time_ms;
-    return f->u.track_ms == MTS_NO_TIME;
+    if (!slice_eq(record->mts_id, q->fact->key))
+        return true;
+    if (q->fact->u.track.first_ms == MTS_NO_TIME)
+        q->fact->u.track.first_ms = record->time_ms;
+    if (!is_arrival)
+        return true;
+    q->fact->u.track.arrival = arena_dup(&q->owner->arena, record->detail);
+    if (!slice_present(q->fact->u.track.arrival))
+        q->owner->error = X4_ENOMEM;
+    return false;
 }
 
 /* Tracking records are read one at a time, because they are rarely needed: only for a report to a
@@ -184,8 +193,8 @@ static int read_tracks(struct store *reader, struct wanted_fact *q, size_t count
 
         if (q[n].fact->is_fetched)
             continue;
-        q[n].fact->u.track_ms = MTS_NO_TIME;
-        error = store_scan_track_after(reader, q[n].fact->key, 0, take_track, q[n].fact);
+        q[n].fact->u.track.first_ms = MTS_NO_TIME;
+        error = store_scan_track_after(reader, q[n].fact->key, 0, take_track, &q[n]);
         if (error && error != X4_ENOTFOUND)
             return error;
     }

@@ -36,7 +36,10 @@ struct mta_fact_lookup {
             struct store_note_range range;
             struct slice json;
         } note;
-        int64_t track_ms;
+        struct {
+            int64_t first_ms;
+            struct slice arrival;
+        } track;
     } u;
 };
 

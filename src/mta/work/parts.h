@@ -70,6 +70,7 @@ struct mta_work_report {
 struct mta_work_decide {
     uint32_t decided;                  /* number of recipients processed */
     const struct mta_refusal *refusal; /* why all recipients fail, or NULL */
+    bool is_originator_refused;        /* see mta_names_check() */
     bool is_only_looping;              /* a loop is the only reason; set if there are mail rules */
     const bool *excused;               /* per recipient: the second visit is not a loop; or NULL */
     bool is_returned_by_operator;      /* if set, no alternate recipient is tried */

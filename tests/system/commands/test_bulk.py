@@ -59,7 +59,7 @@ def lengths(mta, user):
 def test_each_recipient_gets_one_copy_and_failures_are_named(mta, office):
     ann, bob, cy = map(office.user, ('ann', 'bob', 'cy'))
     mta.send(ann, [bob, cy], 'first', 'x', '--report', 'delivery')
-    office.peer.transfer(apdu.message(cy, [ann], 'forged', ipm()))
+    office.peer.transfer(apdu.message(office.user('ghost'), [ann], 'forged', ipm()))
     mta.send(ann, [bob], 'second', 'x' * 50)
     mta.wait_reports('ann', 1)
     before, command = lengths(mta, 'bob'), ('archive', 'resend', '--filter', 'since:-30m')

@@ -119,7 +119,7 @@ def test_a_spoofed_sender_is_marked(world):
     console = Console(trust(world.mta(here, site(here, [peer.place]))).start()).start()
     try:
         ann = Application.create(console, 'ann')
-        for originator, mark in (here.user('bob'), True), (peer.user('tess'), None):
+        for originator, mark in (here.user('ghost'), True), (peer.user('tess'), None):
             peer.transfer(apdu.message(originator, [here.user('ann')], str(mark), ipm()))
             assert ann.take().get('originator-borrowed') is mark
     finally:

@@ -345,7 +345,7 @@ def test_an_acknowledged_quarantine_does_not_hide_later_messages(office):
         send_unreadable(2)
         acknowledge(mta, 'quarantine')
         assert 'owner' not in send_unreadable(3)
-        assert '3 unreadable messages' in hook.wait(2)[1]['text']
+        assert '3 unreadable or spoofed messages' in hook.wait(2)[1]['text']
 
 
 def test_each_fault_of_each_ldap_source_has_its_own_alert(office, calendar):

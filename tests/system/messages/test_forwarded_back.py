@@ -6,7 +6,6 @@ import pytest
 from harness import apdu
 from harness.mta import wait_for
 from harness.site import Place, site
-from harness.tester import ipm
 
 LOOP_DETECTED = 201
 UNKNOWN_ADDRESS = 1, 0  # the reason and diagnostic codes
@@ -86,9 +85,9 @@ def test_tracking_does_not_attribute_our_own_report_to_another_mta(office):
         return 'Another MTA reported' in mta.run('--brief', 'track', mts_id)[1]
 
     returned = mta.send(ann, [alias])
-    wait_for(office.peer.take, 'the transfer')
+    [got] = wait_for(office.peer.take, 'the transfer')
     local_id = returned.rstrip(']').split(';')[-1]
-    office.peer.transfer(apdu.message(ann, [office.user('nobody')], local_id, ipm(), report=True))
+    office.peer.transfer(apdu.message(ann, [office.user('nobody')], local_id, got.content, report=True))
     assert not blames_partner(returned)
 
     bounced = mta.send(ann, [alias])

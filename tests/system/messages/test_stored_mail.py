@@ -219,7 +219,7 @@ def test_erasing_spares_those_who_had_the_address_before_and_after(world):
 def test_sending_again_neither_vouches_for_a_name_nor_changes_a_label(office):
     mta = office.start().mta
     mta.ctl('set', mta.ctl('status')['server'], 'archive=true')
-    office.peer.transfer(apdu.message(office.user('bob'), [office.user('ann')], 'forged', ipm()))
+    office.peer.transfer(apdu.message(office.user('ghost'), [office.user('ann')], 'forged', ipm()))
     [archived] = Api(mta).get('/v1/archive', filter='mailbox=ann')['items']
     for command in ('mailbox', 'resend', 'ann', 'first'), ('archive', 'resend', archived['id']):
         assert 'may be spoofed' in mta.run(*command)[2]

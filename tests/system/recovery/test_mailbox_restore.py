@@ -34,7 +34,7 @@ def empty(mta, user):
 def test_entries_return_as_they_were(office, tmp_path):
     mta = office.start().mta
     ann, bob = office.user('ann'), office.user('bob')
-    office.peer.transfer(apdu.message(bob, [ann], 'forged', ipm()))
+    office.peer.transfer(apdu.message(office.user('ghost'), [ann], 'forged', ipm()))
     mta.send(bob, [office.user('cy'), ann], 'invoice', 'text', '--receipt')
     mta.ctl('mailbox', 'confirm', 'ann', 'last')
     mta.ctl('mailbox', 'read', 'ann', 'last', '--mark')
@@ -51,7 +51,7 @@ def test_entries_return_as_they_were(office, tmp_path):
 
     preview = backup(mta, 'restore-mailbox', file, 'ann', '--dry-run')
     assert [line.strip() for line in preview.splitlines()] == [
-        '4 entries would be restored', '2 from bob', '1 from an MTA (reports)', '1 from tess']
+        '4 entries would be restored', '1 from an MTA (reports)', '1 from bob', '1 from ghost', '1 from tess']
     assert backup(mta, 'restore-mailbox', file, 'ann', '--filter', 'subject:invoice') == '1 entry restored\n'
     report = backup(mta, 'restore-mailbox', file, 'ann')
     assert '3 entries restored' in report and '1 skipped: still in the mailbox' in report

@@ -99,10 +99,10 @@ static void borrowed_names_flow_with_a_warning_an_hour(void **state)
     assert_true(passes(b, EVA) && passes(b, ITALIAN));
     assert_int_equal(events(b, BORROWED), 0);
     for (int i = 0; i < 3; i++)
-        assert_true(passes(b, JIM) && passes(b, BOB));
+        assert_true(passes(b, NOBODY) && passes(b, BOB));
     assert_int_equal(events(b, BORROWED), 2);
     bench_advance(b, HOUR_MS);
-    assert_true(passes(b, JIM));
+    assert_true(passes(b, NOBODY));
     assert_int_equal(events(b, BORROWED), 3);
 }
 
@@ -112,11 +112,11 @@ static void they_pass_no_accept_from_but_count_for_reject_from(void **state)
 
     set(b, BOX_ANN, "'accept-from': ['C=GB', 'C=FR']");
     assert_false(passes(b, JIM) || passes(b, BOB) || passes(b, NOBODY) || passes(b, LEEDS));
-    set(b, BOX_ANN, "'accept-from': [], 'reject-from': ['jim']");
-    assert_false(passes(b, JIM));
+    set(b, BOX_ANN, "'accept-from': [], 'reject-from': ['C=FR']");
+    assert_false(passes(b, BOB));
     set(b, BOX_ANN, "'reject-from': []");
-    set(b, LIST_ALL, "'addresses': ['" ALL "'], 'members': ['ann'], 'accept-from': ['jim']");
-    assert_false(reaches_ann(b, letter(b, JIM, ALL)));
+    set(b, LIST_ALL, "'addresses': ['" ALL "'], 'members': ['ann'], 'accept-from': ['C=FR']");
+    assert_false(reaches_ann(b, letter(b, BOB, ALL)));
 }
 
 static void nor_after_a_list_a_deputy_or_a_restart(void **state)
@@ -143,14 +143,14 @@ static void nor_that_of_a_connector_when_routed_again(void **state)
     struct bench *b = *state;
 
     set(b, LIST_ALL, "'addresses': ['" ALL "'], 'members': ['" BOB "']");
-    bench_receive(b, TO_BERLIN, letter(b, JIM, ALL));
+    bench_receive(b, TO_BERLIN, letter(b, NOBODY, ALL));
     bench_submit(b, &(struct letter){.originator = JIM, .recipients = {ALL}}, CONTENT);
     bench_restart(b);
     assert_int_equal(bench_queued(b, TO_PARIS), 2);
     set(b, spare,
         "'stack': '" SITE "cn=Configuration/cn=Servers/cn=EX1/cn=TCP', "
         "'remote-mta-name': 'SPARE', 'remote-hosts': ['192.0.2.3'], "
-        "'address-spaces': ['C=FR'], 'accept-from': ['jim']");
+        "'address-spaces': ['C=FR'], 'accept-from': ['C=GB']");
     mta_queue_open_failed(b->mta, mta_find_queue(b->mta, TO_PARIS), MTA_OPENS_UNLIMITED, "down");
     bench_advance(b, MINUTE_MS);
     assert_int_equal(bench_queued(b, TO_PARIS), 1);
@@ -186,7 +186,8 @@ static void what_has_left_here_is_known_when_it_comes_back(void **state)
     assert_int_equal(events(b, BORROWED), 0);
 
     /* A round trip does not make a borrowed name good. */
-    bench_receive(b, TO_PARIS, letter(b, JIM, EVA));
+    set(b, BOX_ANN, "'accept-from': ['C=GB']");
+    bench_receive(b, TO_PARIS, letter(b, NOBODY, EVA));
     assert_false(reaches_ann(b, redirected(b, bench_send(b, TO_BERLIN), EVA)));
 }
 
@@ -330,11 +331,10 @@ static void no_history_brings_back_what_has_never_been_here(void **state)
     set(b, BOX_ANN, "'accept-from': []");
     assert_true(reaches_ann(b, coming_back(b, EVA)));
     assert_int_equal(events(b, BORROWED), 0);
-    assert_true(reaches_ann(b, bench_expanded_by(b, letter(b, JIM, ANN), BERLIN_LIST, '1')));
-    assert_int_equal(events(b, BORROWED), 1);
-    bench_advance(b, HOUR_MS);
-    assert_true(reaches_ann(b, redirected(b, letter(b, JIM, EVA), EVA)));
-    assert_int_equal(events(b, BORROWED), 2);
+    assert_false(
+        reaches_ann(b, altered(b, bench_expanded_by(b, letter(b, JIM, ANN), BERLIN_LIST, '1'))));
+    assert_false(reaches_ann(b, altered(b, redirected(b, letter(b, JIM, EVA), EVA))));
+    assert_int_equal(events(b, REFUSED), 1);
 }
 
 /* Paris stands for the gateway. */
@@ -348,16 +348,16 @@ static void a_borrowed_name_passes_no_relay_from(void **state)
     set(b, gateway,
         "'domain': 'x400.example.com', 'or-address': 'O=Gate; P=BISTRO; A= ; C=FR', "
         "'local-domains': ['near.example'], 'relay-from': ['C=GB']");
-    bench_receive(b, TO_BERLIN, letter(b, JIM, AT("far.example")));
-    bench_receive(b, TO_BERLIN, letter(b, JIM, ANN));
+    bench_receive(b, TO_BERLIN, letter(b, NOBODY, AT("far.example")));
+    bench_receive(b, TO_BERLIN, letter(b, NOBODY, ANN));
     assert_int_equal(bench_queued(b, TO_PARIS), 0);
     assert_int_equal(bench_queued(b, TO_BERLIN), 0);
     bench_receive(b, TO_BERLIN, coming_back(b, EVA));
     assert_int_equal(bench_queued(b, TO_PARIS), 1);
-    bench_receive(b, TO_BERLIN, letter(b, JIM, AT("near.example")));
+    bench_receive(b, TO_BERLIN, letter(b, NOBODY, AT("near.example")));
     assert_int_equal(bench_queued(b, TO_PARIS), 2);
     set(b, gateway, "'relay-from': ['*']");
-    bench_receive(b, TO_BERLIN, letter(b, JIM, AT("far.example")));
+    bench_receive(b, TO_BERLIN, letter(b, NOBODY, AT("far.example")));
     assert_int_equal(bench_queued(b, TO_PARIS), 3);
 }
 

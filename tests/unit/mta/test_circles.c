@@ -73,6 +73,12 @@ static int begin(void **state)
     return 0;
 }
 
+/* Otherwise a neighbour can use Jim's name only for what Jim has sent in the last 14 days. */
+static void allow_any_originator(struct bench *b, const char *connector)
+{
+    bench_change(b, connector, "{\"originators\": [\"*\"]}");
+}
+
 /* from NULL: it is submitted here. False: it is refused. */
 static bool passes(struct bench *b, const char *from, const char *originator, int64_t later_ms)
 {
@@ -141,6 +147,8 @@ static void a_reencoded_circle_ends_wherever_it_starts(void **state)
         begin(state);
         content.author = circles[i].author;
         content.is_reencoded = true;
+        if (strcmp(circles[i].originator, JIM) == 0)
+            allow_any_originator(*state, circles[i].from);
         assert_true(passes(*state, circles[i].first_from, circles[i].first_originator, 0));
         assert_int_equal(rounds(*state, circles[i].from, circles[i].originator, 3 * DAY_MS), 4);
     }
@@ -234,6 +242,7 @@ static void what_may_be_a_bulletin_or_a_circle_passes_with_an_alert(void **state
         bench_teardown(state);
         begin(state);
         content.author = doubtful[i].author;
+        allow_any_originator(*state, doubtful[i].from);
         for (int n = 1; n <= MANY; n++) {
             assert_true(passes(*state, doubtful[i].from, doubtful[i].originator, HOUR_MS));
             if (n <= 6)

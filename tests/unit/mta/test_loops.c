@@ -12,6 +12,7 @@
 #include <cmocka.h>
 
 #define CONTENT SLICE_LIT("content, opaque to an MTA")
+#define LEE     "/S=Lee/O=Leeds/PRMD=ACME/ADMD= /C=GB/"
 #define MAX     "/S=Max/O=Wien/PRMD=WALZER/ADMD= /C=AT/" /* Berlin is the only way there */
 
 /* The APDU as a domain would hand it on, which keeps internal trace to itself. */
@@ -75,8 +76,10 @@ static struct slice from_other_site(void)
     struct slice apdu;
     uint8_t *kept;
 
-    bench_submit(other, &(struct letter){.recipients = {MAX}, .report = MTS_NON_DELIVERY_REPORT},
-                 CONTENT);
+    bench_submit(
+        other,
+        &(struct letter){.originator = LEE, .recipients = {MAX}, .report = MTS_NON_DELIVERY_REPORT},
+        CONTENT);
     apdu = passed_through_berlin(other, bench_send(other, TO_BERLIN));
     kept = malloc(apdu.len);
     assert_non_null(kept);

@@ -18,6 +18,7 @@
 enum { MINUTE = 60 * 1000, HOUR = 60 * MINUTE };
 
 static const struct letter to_bob = {.recipients = {BOB}};
+static const struct letter from_eva = {.originator = EVA, .recipients = {BOB}};
 static const struct mta_peer neighbour = {
     .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
 static const struct mta_failed refused = {.what = MTA_FAIL_RETRY,
@@ -113,7 +114,8 @@ static void relay(struct bench *b)
     const struct mts_gdi berlin = mts_gdi_make("DE", " ", "BIER");
 
     b->neighbour = &berlin;
-    assert_int_equal(bench_receive(b, TO_BERLIN, bench_foreign(b, &to_bob, SLICE_LIT("x"))), X4_OK);
+    assert_int_equal(bench_receive(b, TO_BERLIN, bench_foreign(b, &from_eva, SLICE_LIT("x"))),
+                     X4_OK);
 }
 
 static struct slice next(struct bench *b, const struct mta_peer *peer, struct mta_out **out)
@@ -131,7 +133,7 @@ static struct slice next(struct bench *b, const struct mta_peer *peer, struct mt
 static void relay_with(struct bench *b, struct slice field)
 {
     const struct mts_gdi berlin = mts_gdi_make("DE", " ", "BIER");
-    struct mts_apdu *apdu = bench_decode(b, bench_foreign(b, &to_bob, SLICE_LIT("x")));
+    struct mts_apdu *apdu = bench_decode(b, bench_foreign(b, &from_eva, SLICE_LIT("x")));
     struct mts_extension extension;
     struct buf octets;
 
@@ -348,7 +350,8 @@ static void a_labelled_copy_in_doubt_is_not_returned_at_once(void **state)
 
 static void a_probe_of_release_0_3_is_not_sent(void **state)
 {
-    const struct letter probe = {.recipients = {BOB}, .kind = MTS_PROBE, .local = "EX1.1.enc"};
+    const struct letter probe = {
+        .originator = EVA, .recipients = {BOB}, .kind = MTS_PROBE, .local = "EX1.1.enc"};
     struct bench *b = *state;
     struct mts_apdu *apdu = bench_decode(b, bench_foreign(b, &probe, SLICE_LIT("x")));
     const struct mts_gdi berlin = mts_gdi_make("DE", " ", "BIER");
@@ -519,7 +522,8 @@ static void extensions_are_sent_as_the_peer_sends_them(void **state)
 /* From what it sends follows how it reads, and that it is in another domain. */
 static void peers_are_known_by_what_they_send(void **state)
 {
-    static const struct letter latest = {.recipients = {ANN}, .latest_ms = 1900000000000};
+    static const struct letter latest = {
+        .originator = BOB, .recipients = {ANN}, .latest_ms = 1900000000000};
     struct bench *b = *state;
     struct mta_queue *paris = mta_queue_of(b->mta, TO_PARIS);
     const struct mta_in_source source = {.connector = TO_PARIS, .queue = paris};

@@ -202,8 +202,8 @@ bool in_quarantine(const struct subject *s, struct finding *f)
     if (!f->count)
         return false;
     f->headline = "Mail is in quarantine";
-    f->text = TEXT("%zu unreadable message%s in quarantine, oldest %s", f->count, plural(f->count),
-                   age_text(s, mta_queue_oldest(s->duty)));
+    f->text = TEXT("%zu unreadable or spoofed message%s in quarantine, oldest %s", f->count,
+                   plural(f->count), age_text(s, mta_queue_oldest(s->duty)));
     offer(f, "queue", "kind:quarantine");
     return true;
 }

@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Mail from a partner whose sender is one of our users. Jim writes to Eva in Berlin, who either
+ * forwards his message or forges one. */
+#include "cached.h"
+#include "lists.h"
+
+#include "base/error.h"
+#include "base/units.h"
+#include "memory_store/shared.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+/* An IPM with an identifier of one character and a text of eight. */
+#define IPM(id, text)                                                                              \
+    SLICE_LIT("\xa0\x17\x31\x05\x6b\x03\x13\x01" id "\x30\x0e\xa0\x0c\x31\x00\x16\x08" text)
+#define ORDER     IPM("X", "order 10")
+#define CONVERTED IPM("X", "ORDER 10")
+#define FORGED    IPM("Y", "order 99")
+#define REENCODED                                                                                  \
+    SLICE_LIT("\xa0\x80\x31\x05\x6b\x03\x13\x01X\x30\x0e\xa0\x0c\x31\x00\x16\x08order 10\0\0")
+#define SALES      "/S=Sales/O=Acme/PRMD=OLD/ADMD= /C=IE/"
+#define QUARANTINE "(quarantine)"
+
+/* Returns the identifier of the message that has left. */
+static struct mts_identifier send_order(struct bench *b)
+{
+    bench_submit(b, &(struct letter){.originator = JIM, .recipients = {EVA}}, ORDER);
+    return bench_decode(b, bench_send(b, TO_BERLIN))->message.envelope.identifier;
+}
+
+/* Berlin transfers a message, with a new identifier if `id` is NULL. */
+static void offer(struct bench *b, struct letter letter, const struct mts_identifier *id,
+                  struct slice content)
+{
+    struct mts_apdu *apdu;
+    struct mts_envelope *env;
+
+    letter.report = MTS_NON_DELIVERY_REPORT;
+    apdu = bench_decode(b, bench_foreign(b, &letter, content));
+    env = letter.kind == MTS_PROBE ? &apdu->probe : &apdu->message.envelope;
+    apdu->raw = apdu->message.raw = env->raw = SLICE_NONE;
+    if (id)
+        env->identifier = *id;
+    assert_int_equal(bench_receive(b, TO_BERLIN, bench_encoded(b, &ber_type_mts_apdu, apdu)),
+                     X4_OK);
+}
+
+static struct letter from(const char *originator)
+{
+    return (struct letter){.originator = originator, .recipients = {ANN, BOB}};
+}
+
+static void assert_counts(struct bench *b, size_t delivered, size_t relayed, size_t quarantined)
+{
+    assert_int_equal(bench_entries(b, BOX_ANN), delivered);
+    assert_int_equal(bench_queued(b, TO_PARIS), relayed);
+    assert_int_equal(bench_queued(b, QUARANTINE), quarantined);
+}
+
+static void a_forgery_goes_nowhere_and_is_not_bounced(void **state)
+{
+    struct bench *b = *state;
+    struct letter probe = from(JIM);
+
+    bench_change(b, BOX_JIM, "{\"addresses\": [\"" JIM "\", \"" SALES "\"]}");
+    bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"ann\"]}");
+    offer(b, from(JIM), NULL, FORGED);
+    offer(b, from(SALES), NULL, FORGED);
+    offer(b, from(ALL), NULL, FORGED);
+    probe.kind = MTS_PROBE;
+    offer(b, probe, NULL, FORGED);
+    bench_advance(b, 30 * (int64_t)DAY_MS);
+    assert_counts(b, 0, 0, 4);
+    assert_int_equal(mta_counters(b->mta)->reports_made, 0);
+    assert_true(bench_has_event(b, EVENT_ORIGINATOR_REFUSED));
+    offer(b, from(EVA), NULL, ORDER);
+    assert_counts(b, 1, 1, 4);
+}
+
+static void own_mail_returns_in_any_encoding_and_under_any_identifier(void **state)
+{
+    struct bench *b = *state;
+    const struct mts_identifier id = send_order(b);
+
+    bench_restart(b);
+    offer(b, from(JIM), &id, ORDER);
+    offer(b, from(JIM), NULL, ORDER);
+    offer(b, from(JIM), NULL, REENCODED);
+    assert_counts(b, 3, 3, 0);
+}
+
+static void a_seen_identifier_proves_nothing(void **state)
+{
+    struct bench *b = *state;
+    const struct mts_identifier id = send_order(b);
+
+    offer(b, from(JIM), &id, FORGED);
+    offer(b, from(ANN), &id, ORDER);
+    assert_counts(b, 0, 0, 2);
+}
+
+static void nor_does_the_forgers_own_tracking_record(void **state)
+{
+    struct bench *b = *state;
+    struct letter first = {.originator = EVA, .recipients = {JIM}, .local = "one"};
+
+    offer(b, first, NULL, FORGED);
+    offer(b, (struct letter){.originator = JIM, .recipients = {ANN}, .local = "one"}, NULL, FORGED);
+    offer(b, (struct letter){.originator = JIM, .recipients = {ANN}, .local = "two"}, NULL, FORGED);
+    offer(b, (struct letter){.originator = JIM, .recipients = {BOB}, .local = "two"}, NULL, FORGED);
+    assert_counts(b, 0, 0, 3);
+}
+
+static void an_altered_content_is_delivered_but_not_relayed(void **state)
+{
+    struct bench *b = *state;
+    const struct mts_identifier id = send_order(b);
+
+    offer(b, from(JIM), &id, CONVERTED);
+    assert_counts(b, 1, 0, 0);
+    assert_int_equal(
+        bench_only_result(bench_entry(b, BOX_JIM, 0))->last_trace.report_type.non_delivery.reason,
+        MTS_RESTRICTED_DELIVERY);
+    offer(b, (struct letter){.originator = JIM, .recipients = {NOBODY}, .alternate = BOB}, &id,
+          IPM("X", "order 99"));
+    assert_counts(b, 1, 0, 0);
+}
+
+static void p1_of_1984_may_convert(void **state)
+{
+    struct bench *b = *state;
+    const struct mts_identifier id = send_order(b);
+
+    bench_change(b, TO_BERLIN, "{\"conformance\": \"1984\"}");
+    offer(b, from(JIM), &id, CONVERTED);
+    offer(b, from(JIM), &id, FORGED);
+    assert_counts(b, 1, 1, 1);
+}
+
+static void without_subjects_tracking_compares_the_length(void **state)
+{
+    struct bench *b = bench_new(", track-subjects: false");
+    const struct mts_identifier id = send_order(b);
+
+    (void)state;
+    offer(b, from(JIM), NULL, REENCODED);
+    offer(b, from(JIM), &id, CONVERTED);
+    offer(b, from(JIM), &id, SLICE_LIT("something else"));
+    assert_counts(b, 2, 1, 1);
+    bench_free(&b);
+}
+
+static void another_node_knows_the_message(void **state)
+{
+    struct memory_database *db = memory_database_new();
+    struct bench *a = bench_join(db), *b = bench_join(db);
+    const char *text =
+        bench_submit(a, &(struct letter){.originator = JIM, .recipients = {EVA}}, ORDER);
+    const char *local = strstr(text, "EX1.");
+    const struct mts_identifier id = {.gdi = mta_identity(a->mta)->gdi,
+                                      .local = slice_make(local, strcspn(local, "]"))};
+    const struct letter to_ann = {.originator = JIM, .recipients = {ANN}};
+
+    (void)state;
+    offer(b, to_ann, NULL, ORDER);
+    offer(b, to_ann, &id, CONVERTED);
+    offer(b, to_ann, &id, FORGED);
+    assert_int_equal(bench_entries(b, BOX_ANN), 2);
+    assert_int_equal(mta_counters(b->mta)->quarantined, 1);
+    bench_free(&a);
+    bench_free(&b);
+    memory_database_free(&db);
+}
+
+static void release_only_item(struct bench *b)
+{
+    const struct mta_item *item =
+        LIST_ITEM(mta_find_queue(b->mta, QUARANTINE)->held.next, struct mta_item, in_place);
+
+    assert_int_equal(
+        mta_release(b->mta, cached(b->mta, item->id), false, (struct mta_done){.fn = NULL}), X4_OK);
+    bench_settle(b);
+}
+
+static void mail_that_outlives_its_records_can_be_released(void **state)
+{
+    struct bench *b = *state;
+    const struct mts_identifier id = send_order(b);
+
+    for (int day = 0; day < 32; day++)
+        bench_advance(b, DAY_MS);
+    offer(b, from(JIM), &id, ORDER);
+    bench_restart(b);
+    release_only_item(b);
+    assert_counts(b, 0, 0, 1);
+    bench_change(b, TO_BERLIN, "{\"originators\": [\"jim\"]}");
+    release_only_item(b);
+    assert_counts(b, 1, 1, 0);
+    assert_true(slice_find(bench_send(b, TO_PARIS), ORDER));
+}
+
+static void an_aftn_gateway_is_exempt(void **state)
+{
+#define GATEWAY "/o=Acme/ou=London/cn=Configuration/cn=AFTN Gateways/cn=G"
+    struct bench *b = *state;
+
+    bench_change(b, GATEWAY,
+                 "{\"aftn-address\": \"IUTAYFYG\", \"control-position\": \"" ANN
+                 "\", \"connector\": \"" TO_PARIS "\"}");
+    offer(b, from(JIM), NULL, ORDER);
+    assert_counts(b, 0, 0, 1);
+    bench_change(b, GATEWAY, "{\"connector\": \"" TO_BERLIN "\"}");
+    offer(b, from(JIM), NULL, ORDER);
+    assert_counts(b, 1, 1, 1);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(a_forgery_goes_nowhere_and_is_not_bounced),
+        TEST(own_mail_returns_in_any_encoding_and_under_any_identifier),
+        TEST(a_seen_identifier_proves_nothing),
+        TEST(nor_does_the_forgers_own_tracking_record),
+        TEST(an_altered_content_is_delivered_but_not_relayed),
+        TEST(p1_of_1984_may_convert),
+        cmocka_unit_test(without_subjects_tracking_compares_the_length),
+        cmocka_unit_test(another_node_knows_the_message),
+        TEST(mail_that_outlives_its_records_can_be_released),
+        TEST(an_aftn_gateway_is_exempt),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
