@@ -64,7 +64,7 @@ def test_all_messages_of_a_new_user_follow_in_order(circuit, form):
     shell(x, 'act', 1, 'again-alike', status=1)
     assert [re.search(rb'TEST \d+', m.content)[0].decode() for m in x.tester.wait(count)] == texts
 
-    while 'repeat the command' in shell(x, 'act', 2 * count, 'close-alike'):
+    while 'repeat the command' in shell(x, 'act', 2 * count, 'give-up-alike'):
         assert 'closed' in x.mta.ctl('aftn', 'case', 2 * count)
     assert len(x.cases()) == 1
     x.nothing_more()

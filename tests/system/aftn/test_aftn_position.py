@@ -142,7 +142,7 @@ def test_a_held_message_is_given_up_only_by_an_action_that_says_so(circuit):
         assert 'remains open' in shell(x, 'act', case['case'], 'confirm', '--comment', 'I ask')
         assert 'has confirmed it: I ask' in seen(x, case['kind'])['text']
     wait_for(lambda: not alarms(x), 'the bell stops')
-    assert 'abandoned the message' in shell(x, 'act', garbled['case'], 'close')
+    assert 'abandoned the message' in shell(x, 'act', garbled['case'], 'give-up')
 
     x.calendar.elapse(31 * DAY)
     wait_for(lambda: journal.rows(x.gateway, 'journal WHERE expires_ms = 0') == 3, 'the sweep')
@@ -167,16 +167,20 @@ def test_service_text_for_another_station_is_held_with_an_alarm(circuit):
     assert x.centre.take() == [message]
 
 
-@pytest.mark.parametrize('action', ['close', 'close-alike'])
-def test_a_script_closes_held_service_text_without_confirming(circuit, action):
+@pytest.mark.parametrize('kind, message', [('service', Message('SVC PLEASE CALL', to=('IUTBZTZX',))),
+                                           ('unknown-originator', Message('PLAN', originator='QQAAFTAA'))])
+def test_closing_never_abandons_a_message(circuit, kind, message):
     x = circuit()
-    x.centre.send(Message('SVC PLEASE CALL', to=('IUTBZTZX',)))
-    wait_for(lambda: alarms(x), 'the alarm')
-    shell(x, 'act', seen(x, 'service')['case'], action)
+    x.centre.send(message)
+    case = seen(x, kind)['case']
+    for is_confirmed in False, True:
+        if is_confirmed:
+            shell(x, 'act', case, 'confirm')
+        for action in 'close', 'close-alike':
+            assert re.search('holds a message .* give-up', shell(x, 'act', case, action, status=1))
+        shell(x, 'act', 'close', '--filter', 'since:-1h', status=1)
+    assert 'abandoned the message' in shell(x, 'act', case, 'give-up')
     assert not x.cases()
-
-    x.centre.send(Message('SVC PLEASE HELP', 'SS', to=('IUTBZTZX',)))
-    assert 'not available' in shell(x, 'act', seen(x, 'service')['case'], action, status=1)
 
 
 def test_held_distress_says_so_after_the_bell(circuit):

@@ -4,6 +4,7 @@
 #include "prog/x400aftn/position/request.h"
 
 #include "aviation/aftn/parity.h"
+#include "base/words.h"
 #include "prog/x400aftn/position/in_doubt.h"
 
 int topic_of_case(struct request *r, int64_t id, struct topic *out)
@@ -220,7 +221,7 @@ static const struct action actions[] = {
     {NULL},
 };
 
-/* Held service messages were no alarms in release 0.4, so scripts close them without "confirm". */
+/* Held service messages are routine, so they may be abandoned together although they are alarms. */
 static bool needs_confirmation(const struct position_case *c)
 {
     return c->is_alarm && (c->is_distress || strcmp(c->kind, "service-held") != 0);
@@ -305,19 +306,6 @@ static bool applies(struct request *r, const struct topic *t, const struct actio
     return a->prepare(r, t, d);
 }
 
-/* For scripts, "close" and "close-alike" are also accepted for the actions that abandon a single
- * message, although they are not listed. A list of messages must be abandoned explicitly. */
-static bool matches_name(const struct action *a, const struct topic *t, const char *name)
-{
-    if (strcmp(a->name, name) == 0)
-        return true;
-    if (a->offer && may_list_messages(t))
-        return false;
-    if (a->effect == CLOSES)
-        return !needs_confirmation(&t->c) && strcmp(name, "close") == 0;
-    return a->effect == CLOSES_ALIKE && strcmp(name, "close-alike") == 0;
-}
-
 enum availability { DOES_NOT_APPLY, UNAVAILABLE, AVAILABLE };
 
 static enum availability availability_of(struct request *r, const struct topic *t,
@@ -335,19 +323,24 @@ static enum availability availability_of(struct request *r, const struct topic *
 const struct action *action_find(struct request *r, const struct topic *t, const char *name,
                                  struct draft *d)
 {
+    const bool would_abandon =
+        words_index("close|close-alike", name) >= 0 && (offers_of(r, t) & OFFER_GIVE_UP);
     const char *others = "";
     struct why obstacle;
 
     /* The name is compared first, because some offers depend on a count of all open cases. */
     for (const struct action *a = actions; a->name; a++) {
-        if (matches_name(a, t, name) && applies(r, t, a, d))
+        if (strcmp(a->name, name) == 0 && applies(r, t, a, d))
             return a;
     }
     for (const struct action *a = actions; a->name && others; a++) {
         if (availability_of(r, t, a, d, &obstacle) == AVAILABLE)
             others = arena_printf(&r->arena, "%s%s%s", others, *others ? ", " : "", a->name);
     }
-    why_set(&r->why, X4_EINVAL, "this action is not available here; available actions: %s",
+    why_set(&r->why, X4_EINVAL, "this action is not available here%s; available actions: %s",
+            would_abandon && !t->c.closed_ms
+                ? ", because the case holds a message that must be sent or abandoned"
+                : "",
             others && *others ? others : "none");
     return NULL;
 }
