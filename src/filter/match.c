@@ -36,6 +36,68 @@ static bool fits(struct slice pattern, struct slice text, bool whole)
     return true;
 }
 
+/* Any octet outside ASCII is taken for a part of a letter. */
+static bool is_letter_at(struct slice text, size_t at)
+{
+    return at < text.len && (ascii_is_alnum(text.p[at]) || text.p[at] >= 0x80);
+}
+
+/* A joiner between two letters belongs to the word, as in "Ann-Marie". */
+static bool is_in_word(struct slice text, size_t at, const char *joiners)
+{
+    if (is_letter_at(text, at))
+        return true;
+    return at > 0 && is_letter_at(text, at - 1) && is_letter_at(text, at + 1) && text.p[at] &&
+           strchr(joiners, text.p[at]);
+}
+
+static bool splits_word(struct slice text, size_t at, const char *joiners)
+{
+    return at > 0 && is_in_word(text, at - 1, joiners) && is_in_word(text, at, joiners);
+}
+
+static bool has_at(struct slice text, size_t at, struct slice part)
+{
+    return slice_starts_with_nocase(slice_from(text, at), part);
+}
+
+/* Like fits() for a substring, which must not begin or end inside a word unless the pattern has a *
+ * there. The earliest possible beginning and the latest possible end leave the most room for the
+ * middle of the pattern. An Internet address is one word: ann@x.org is not mary.ann@x.org. */
+static bool fits_words(struct slice pattern, struct slice text)
+{
+    const char *joiners = memchr(pattern.p, '@', pattern.len) ? "-'._+" : "-'";
+    struct slice rest = pattern;
+    const struct slice head = slice_take_until(&rest, '*');
+    const bool has_star = head.len < pattern.len;
+    size_t tail_len = 0, begin = 0, end = text.len;
+
+    while (tail_len < rest.len && rest.p[rest.len - 1 - tail_len] != '*')
+        tail_len++;
+    for (; begin + head.len <= text.len; begin++) {
+        if (has_at(text, begin, head) && !splits_word(text, begin, joiners) &&
+            (has_star || !splits_word(text, begin + head.len, joiners)))
+            break;
+    }
+    if (begin + head.len + tail_len > text.len)
+        return false;
+    if (!has_star)
+        return true;
+    while (end > begin + tail_len &&
+           (!has_at(text, end - tail_len, slice_from(rest, rest.len - tail_len)) ||
+            splits_word(text, end, joiners)))
+        end--;
+    return !splits_word(text, end, joiners) &&
+           fits(pattern, slice_sub(text, begin, end - begin), true);
+}
+
+static bool value_fits(const struct filter_term *term, struct slice pattern, struct slice text)
+{
+    if (term->in_words && !term->whole)
+        return fits_words(pattern, text);
+    return fits(pattern, text, term->whole);
+}
+
 /* Returns the text with its case folded. Capitals of ASCII may remain, because the comparison
  * ignores them, so most texts need no copy. If there is no memory for one, the text is compared as
  * it stands. The caller frees the copy. */
@@ -68,7 +130,7 @@ static bool any_fits(const struct filter_term *term, struct slice text, bool is_
     struct buf copy;
 
     text = comparable(text, &copy);
-    while (v && !fits(v->caseless, text, term->whole) &&
+    while (v && !value_fits(term, v->caseless, text) &&
            !(is_cut && slice_starts_with_nocase(v->caseless, text)))
         v = v->next;
     buf_free(&copy);

@@ -22,6 +22,7 @@ struct filter_term {
     size_t field;
     bool negated;
     bool whole;        /* for texts: match the whole value, not a substring */
+    bool in_words;     /* for texts: a substring may begin or end inside a word only at a * */
     unsigned relation; /* for numbers: mask of FILTER_LESS, FILTER_EQUAL and FILTER_GREATER */
     const struct filter_value *values;
     struct slice typed; /* the source text of the term */

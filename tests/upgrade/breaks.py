@@ -12,6 +12,10 @@ STORED = 'stored'
 
 BREAKS = {
     'A restore on a new host starts no service': [],
+    'Commands refuse a filter that matches inside another name': [
+        ('json-of-a-site', r'\.affected\.warnings array is gone'), ('api', r'^POST /v1/affected')],
+    'A bulk release leaves mail that a rule holds': [],
+    'Closing an AFTN case never abandons a message': [],
 }
 
 

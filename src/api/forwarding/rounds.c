@@ -32,6 +32,18 @@ static json_t *reading_job(json_t *request, json_int_t id)
                                       API_ROUTE(job)->path, "id", id));
 }
 
+/* Each node must be available, and none may refuse the filter because of its own items. */
+static json_t *checking_filter(json_t *request)
+{
+    const json_t *given = json_object_get(request, "params");
+    json_t *params = json_pack("{s:s, s:s, s:n, s:O*, s:O*}", "limit", "1", "state", "sending",
+                               "check-only", "filter", json_object_get(given, "filter"),
+                               "connector", json_object_get(given, "connector"));
+
+    return changed(request, json_pack("{s:s, s:s, s:o}", "method", "GET", "route",
+                                      API_ROUTE(queue)->path, "params", params));
+}
+
 json_t *rounds_first_request(json_t *request, json_int_t new_id)
 {
     const struct api_route *route = admin_described_route(request);
@@ -42,9 +54,7 @@ json_t *rounds_first_request(json_t *request, json_int_t new_id)
     if (route == API_ROUTE(orders))
         return changed(request, json_pack("{s:I, s:{s:n}}", "id", new_id, "params", "dry-run"));
     if (rounds_needs_two(request) && route != API_ROUTE(stop_job))
-        return changed(request, json_pack("{s:s, s:s, s:{s:s, s:s}}", "method", "GET", "route",
-                                          API_ROUTE(queue)->path, "params", "limit", "1", "state",
-                                          "sending"));
+        return checking_filter(request);
     return json_copy(request);
 }
 

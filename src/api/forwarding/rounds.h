@@ -4,8 +4,8 @@
  *
  *   command                    first round                       second round
  *   begin a job                select and count the items        run that selection
- *   hold, release... by filter a listing, which succeeds only    the command
- *                              while every queue has an owner
+ *   hold, release... by filter check the filter, and that every  the command
+ *                              queue has an owner
  *   stop a job                 the command                       read the job, with the parts
  *                                                                that had ended before
  *

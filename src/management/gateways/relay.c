@@ -15,6 +15,7 @@
 #include "management/events/acknowledge.h"
 #include "management/search/hints.h"
 #include "management/search/search.h"
+#include "management/search/selection.h"
 
 enum {
     POLL_MS = 250, /* So long an alarm takes to show, and the gateway to stop. */
@@ -401,11 +402,13 @@ static void relay(struct control *c, const char *what, const struct admin_query 
 static void relay_search(struct control *c, const char *what, const struct filter_field *fields,
                          const struct admin_query *query, struct admin_reply *reply)
 {
+    const bool is_for_action = admin_query_flag(query, "for-action") || strcmp(what, "export") == 0;
     const struct search_source source = {.fields = fields};
     struct search s = {.source = &source, .now_ms = mta_wall(control_mta(c))};
 
     arena_init(&s.task.arena, CONTROL_ARENA);
-    if (search_read_filter(&s, admin_query_text(query, "filter"), reply)) {
+    if (search_read_filter(&s, admin_query_text(query, "filter"), reply) &&
+        !(is_for_action && selection_refuse_aftn(s.filter, reply))) {
         const char *logged = search_redacted_filter(&s);
 
         if (strcmp(logged, s.filter_text) != 0)

@@ -11,6 +11,7 @@
 #include "management/mailbox/mailbox.h"
 #include "management/object/object.h"
 #include "management/search/heading.h"
+#include "management/search/selection.h"
 #include "ua/inbox.h"
 
 #include <stdio.h>
@@ -22,7 +23,7 @@ enum { HEAD_OCTETS = 8192 };
 
 /* The fields from KIND on need the object to be loaded. */
 enum { READ, SINCE, UNTIL, KIND, PRIORITY, SIZE, OUTCOME, FROM, ID, SUBJECT, MESSAGE_ID };
-const struct filter_field entry_fields[] = {
+static const struct filter_field entry_fields[] = {
     [READ] = {"read", FILTER_WORD, "yes|no", "whether the entry is marked as read"},
     [SINCE] = {"since", FILTER_SINCE, NULL, "delivered at or after this time"},
     [UNTIL] = {"until", FILTER_UNTIL, NULL, "delivered before this time"},
@@ -270,6 +271,7 @@ void control_entry_search(void *ctx, const struct admin_query *query, struct adm
         !(e = begin(ctx, dn, admin_query_text(query, "filter"), reply)))
         return;
     search_read_page(&e->search, query);
+    selection_begin_if_asked(&e->search, query);
     e->search.rest = end_page;
     e->oldest_first = sort && !reversed;
     e->total = admin_query_flag(query, "total") ? 0 : -1;

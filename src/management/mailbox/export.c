@@ -10,7 +10,7 @@
 #include "management/common/handlers.h"
 #include "management/mailbox/mailbox.h"
 #include "management/object/lookup.h"
-#include "management/search/search.h"
+#include "management/search/selection.h"
 #include "mta/retain/archive.h"
 
 #include <stdio.h>
@@ -203,6 +203,8 @@ static void send_mbox(void *ctx, int error)
     buf_slice(&e->ids, buf_view(&e->search->text));
     if (error || e->ids.error)
         task_finish(e, error ? error : X4_ENOMEM);
+    else if (selection_refuse(e->search, e->task.reply))
+        task_free(e);
     else
         admin_reply_pieces(e->task.reply,
                            &(struct admin_pieces){"application/mbox", send_more, task_free, e});
@@ -217,6 +219,7 @@ void export_search(struct search *s, const char *place)
         return;
     }
     e->search = s;
+    selection_begin(s);
     search_run(s, send_mbox, e);
 }
 

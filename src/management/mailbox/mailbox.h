@@ -11,9 +11,6 @@
 #include "filter/filter.h"
 #include "management/common/common.h"
 
-/* The fields by which the entries of a mailbox are searched. */
-extern const struct filter_field entry_fields[];
-
 /* Returns the DN in the request path. If it is not a mailbox, sends an error reply and returns
  * NULL. */
 const char *control_mailbox_of(const struct admin_query *query, struct admin_reply *reply);

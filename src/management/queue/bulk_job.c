@@ -9,11 +9,13 @@
  * stops goes on to undoing and stopped. */
 #include "management/queue/bulk_job.h"
 
+#include "api/spec/refusals.h"
 #include "base/compare.h"
 #include "base/error.h"
 #include "management/common/context.h"
 #include "management/queue/item_addresses.h"
 #include "management/queue/item_search.h"
+#include "management/search/selection.h"
 #include "mta/core/node.h"
 #include "mta/spool/row_fetch.h"
 
@@ -96,12 +98,31 @@ static void abandon(struct job *job, int error, const char *why)
 
 /* ---- selecting ------------------------------------------------------------------------------- */
 
+/* A rule may hold mail because of a virus, so only a command that names the mail or the rule may
+ * release it. There is no search if the items were named by their ids. */
+static bool must_stay_held(const struct job *job, const struct mta_item *item)
+{
+    return job->command.action == ADMIN_QUEUE_RELEASE && control_is_held_by_rule(item) &&
+           job->search && !queue_search_names_rule(job->search);
+}
+
+json_t *job_left_held(const struct job *job)
+{
+    json_t *count = json_object_get(job->skipped, API_REFUSAL_HELD_BY_RULE);
+
+    return count ? json_pack("{s:O}", API_REFUSAL_HELD_BY_RULE, count) : NULL;
+}
+
 static void select_item(void *ctx, const struct mta_item *item)
 {
     struct job *job = ctx;
     const int obstacle =
         job->selected ? queue_command_precheck(job->task.c, &job->command, item) : X4_OK;
 
+    if (must_stay_held(job, item)) {
+        control_count(job->skipped, API_REFUSAL_HELD_BY_RULE, 1);
+        return;
+    }
     if (obstacle) {
         control_count(job->skipped, queue_command_refusal(&job->command, obstacle), 1);
         return;
@@ -137,13 +158,10 @@ static void addresses_counted(void *ctx, int error)
     job->addresses = NULL;
 }
 
-/* A filter on addresses may match one item of the wrong person, so all its items are counted, which
- * takes no more reads than an uncached selection. Other selections are usually made in memory. For
- * them, an evenly spread sample shows the commonest addresses without reading the whole queue. */
+/* An evenly spread sample shows the commonest addresses without reading the whole queue. */
 static void count_addresses(struct job *job)
 {
-    const bool is_sampled = job->count > SAMPLE_MAX && !job->filters_addresses;
-    const size_t step = is_sampled ? (job->count + SAMPLE_MAX - 1) / SAMPLE_MAX : 1;
+    const size_t step = job->count > SAMPLE_MAX ? (job->count + SAMPLE_MAX - 1) / SAMPLE_MAX : 1;
     struct queue_addresses *addresses = queue_addresses_new(
         job->task.c, job->items.p, job->count / step, step * sizeof(struct job_item));
 
@@ -174,11 +192,15 @@ static void search_ended(void *ctx, int error)
 {
     struct job *job = ctx;
 
+    if (!error && selection_refuse(job->search, job->task.reply)) {
+        job->search = NULL;
+        job_drop(job);
+        return;
+    }
     if (job->command.filter.value[QUEUE_BY_FILTER])
         job->filter = arena_str(&job->task.arena, slice_str(search_redacted_filter(job->search)));
     if (job->count == 0 && json_object_size(job->skipped) == 0)
         job->hints = search_explain(job->search);
-    job->filters_addresses = queue_search_tests_addresses(job->search);
     job->search = NULL;
     if (!error) {
         end_selection(job);
@@ -384,8 +406,9 @@ static void end_pass(struct job *job)
     if (!job->task.reply)
         return;
     admin_reply_json(job->task.reply,
-                     json_pack("{s:I, s:I, s:O*}", "done", (json_int_t)job->done, "refused",
-                               (json_int_t)job->failed, "hints", job->hints));
+                     json_pack("{s:I, s:I, s:o*, s:O*}", "done", (json_int_t)job->done, "refused",
+                               (json_int_t)job->failed, "skipped", job_left_held(job), "hints",
+                               job->hints));
     job_drop(job);
 }
 

@@ -30,8 +30,7 @@ struct job {
     char user[CONTROL_TEXT];
     int64_t delay_ms, due_ms; /* duration and end of the hold that precedes the command */
 
-    bool is_dry_run;        /* The addresses of the selected items are counted too. */
-    bool filters_addresses; /* The items were selected by their senders or recipients. */
+    bool is_dry_run; /* The addresses of the selected items are counted too. */
     /* For a dry run, while selected() runs. */
     const struct queue_addresses *addresses;
     /* Called to answer the request once the items have been selected. If NULL, the job runs
@@ -56,6 +55,8 @@ struct job *job_new(struct control *c, const struct admin_queue_order *command,
                     struct admin_reply *reply);
 /* Selects the items that match the command's filter, or the items in ids (an array of strings). */
 void job_select(struct job *job, const json_t *ids);
+/* Returns {reason: count} for the mail that a release leaves because rules hold it, or NULL. */
+json_t *job_left_held(const struct job *job);
 void job_run(struct job *job);
 /* Stops the job and releases its holds, leaving unprocessed items as they were. Returns false if
  * the job is not running. */

@@ -20,12 +20,12 @@ static json_t *job_json(const struct job *job)
                                          "running",   "undoing",  "done",    "stopped"};
     const bool is_part = job->task.c->cluster_view && job->state > JOB_SELECTED;
 
-    return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o?, s:O*}", "job", control_id(job->id),
-                     "action", job_action_name(job->command.action), "user", job->user, "state",
-                     states[job->state], "done", (json_int_t)job->done, "of",
-                     (json_int_t)job->count, "refused", json_deep_copy(job->refused), "due-ms",
-                     job->due_ms ? json_integer(job->due_ms) : NULL, "whole",
-                     is_part ? json_object_get(job->request, "count") : NULL);
+    return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o*, s:o?, s:O*}", "job",
+                     control_id(job->id), "action", job_action_name(job->command.action), "user",
+                     job->user, "state", states[job->state], "done", (json_int_t)job->done, "of",
+                     (json_int_t)job->count, "refused", json_deep_copy(job->refused), "skipped",
+                     job_left_held(job), "due-ms", job->due_ms ? json_integer(job->due_ms) : NULL,
+                     "whole", is_part ? json_object_get(job->request, "count") : NULL);
 }
 
 /* "approximate" is omitted rather than false, so that it is true in the merged answer of a cluster

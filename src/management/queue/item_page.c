@@ -10,6 +10,7 @@
 #include "management/queue/queue.h"
 #include "management/search/heading.h"
 #include "management/search/ranking.h"
+#include "management/search/selection.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -188,6 +189,32 @@ static void clear(struct search *s)
     queue_search_clear(s);
 }
 
+static void answer_check(void *ctx, int error)
+{
+    struct search *s = ctx;
+
+    if (error)
+        control_reply_read_error(s->task.reply, error);
+    else if (!selection_refuse(s, s->task.reply))
+        admin_reply_json(s->task.reply, json_pack("{s:[]}", "items"));
+}
+
+/* Lists nothing, but refuses a filter as a command would. The nodes of a cluster are asked this
+ * before any of them begins the command (api/forwarding/rounds.h). */
+static void check_selection(struct page *p)
+{
+    struct search *s = (struct search *)p;
+
+    p->queue.next = NULL;
+    selection_begin(s);
+    if (s->selection) {
+        search_run(s, answer_check, s);
+        return;
+    }
+    answer_check(s, s->error);
+    task_free(s);
+}
+
 void control_queue(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     static const struct search_source source = {sizeof(struct page), queue_fields, clear};
@@ -204,8 +231,10 @@ void control_queue(void *ctx, const struct admin_query *query, struct admin_repl
     p->after = admin_query_int(query, "after", 0);
     s->rest = end_page;
     search_check(s, ranking_init(&p->ranking, limit, &s->task.arena));
-    if (read_sort_and_cursor(p, query, reply))
-        search_answer(s);
-    else
+    if (!read_sort_and_cursor(p, query, reply))
         task_free(s);
+    else if (admin_query_flag(query, "check-only"))
+        check_selection(p);
+    else
+        search_answer(s);
 }

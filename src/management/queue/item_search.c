@@ -13,6 +13,7 @@
 #include "conf/directory/former_names.h"
 #include "management/common/handlers.h"
 #include "management/queue/item_texts.h"
+#include "management/search/selection.h"
 #include "mta/core/node.h"
 
 #include <stdlib.h>
@@ -312,9 +313,13 @@ void queue_search_clear(struct search *s)
     buf_free(&q->selected);
 }
 
-bool queue_search_tests_addresses(const struct search *s)
+bool queue_search_names_rule(const struct search *s)
 {
-    return search_uses(s, FROM) || search_uses(s, TO);
+    for (const struct filter_term *term = s->filter->terms; term; term = term->next) {
+        if (term->field == RULE && !term->negated)
+            return true;
+    }
+    return false;
 }
 
 SEARCH_FIELDS_HANDLER(control_queue_fields, queue_fields)
@@ -340,6 +345,7 @@ struct search *queue_select(struct task *job, const struct admin_queue_filter *f
     q->select = found;
     q->found = note_id;
     buf_init(&q->selected, CONTROL_ARENA);
+    selection_begin(&q->search);
     search_run(&q->search, ended, job);
     return &q->search;
 }

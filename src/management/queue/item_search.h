@@ -59,10 +59,11 @@ extern const struct filter_field queue_fields[];
 void *queue_search_new(struct control *c, const struct search_source *source,
                        const struct admin_queue_filter *filter, struct admin_reply *reply);
 void queue_search_clear(struct search *s);
-bool queue_search_tests_addresses(const struct search *s);
+/* Returns true if the filter has a term that only mail held by a rule can match. */
+bool queue_search_names_rule(const struct search *s);
 
 /* Selects the items for a job, and returns the running search; NULL after an error reply. found()
  * and ended() are called on the event loop with the job's task. ended() is also called after an
- * error, but not if the search has been abandoned. */
+ * error, but not if the search has been abandoned. ended() must call selection_refuse(). */
 struct search *queue_select(struct task *job, const struct admin_queue_filter *filter,
                             queue_found_fn *found, task_result_fn *ended);

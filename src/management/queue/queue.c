@@ -20,6 +20,13 @@ const char *control_rank_name(enum mta_rank rank)
     return names[rank];
 }
 
+/* Such an item is in no connector's queue. A deferred message would have a delivery time. */
+bool control_is_held_by_rule(const struct mta_item *item)
+{
+    return item->place == MTA_PLACE_HELD && *item->queue->dn != '/' &&
+           item->kind != STORE_QUARANTINE && item->next_ms == 0;
+}
+
 struct admin_queue_filter control_queue_filter(const struct admin_query *query)
 {
 #define VALUE(name, placeholder, words, doc, index) [index] = admin_query_text(query, name),

@@ -45,6 +45,7 @@ struct admin_queue_order {
 /* Returns "ready", "held", "deferred" or "sending". */
 const char *control_place_name(enum mta_place place);
 const char *control_rank_name(enum mta_rank rank);
+bool control_is_held_by_rule(const struct mta_item *item);
 /* Extracts the filter from the request parameters. Its strings point into the query. */
 struct admin_queue_filter control_queue_filter(const struct admin_query *query);
 

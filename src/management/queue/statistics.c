@@ -172,19 +172,13 @@ static int64_t expiry_of(const struct queue_statistics *s, const struct mta_item
            clock_guard_corrected(mta_clock(s->mta), item->arrival_ms);
 }
 
-/* For an item that is in no connector's queue. A deferred message would have a delivery time. */
-static bool is_held_by_rule(const struct mta_item *item)
-{
-    return item->place == MTA_PLACE_HELD && item->kind != STORE_QUARANTINE && item->next_ms == 0;
-}
-
 static void count_item(void *ctx, const struct mta_item *item)
 {
     const struct queue_statistics *s = ctx;
     const int64_t age = s->began_ms - item->arrival_ms;
     struct mta_census *n;
 
-    if (!item->queue || (*item->queue->dn != '/' && !is_held_by_rule(item)))
+    if (!item->queue || (*item->queue->dn != '/' && !control_is_held_by_rule(item)))
         return; /* It is deferred, or in quarantine. */
     n = &item->queue->counting;
     if (!n->has_limits && *item->queue->dn == '/')

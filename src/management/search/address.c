@@ -17,6 +17,7 @@
 #include "conf/directory/search.h"
 #include "management/search/clues.h"
 #include "management/search/internet.h"
+#include "management/search/selection.h"
 #include "oraddr/attr.h"
 #include "oraddr/charset.h"
 #include "oraddr/readable.h"
@@ -475,43 +476,38 @@ static struct filter_value *unaccented_value(struct search *s, const struct filt
     return plain;
 }
 
-/* The address that is generated for "Müller" has S=Muller (conf/directory/edit/naming.h). Returns a
- * search term in which values with accents are transliterated in the same way. */
-static const struct filter_term *unaccented_term(struct search *s, const struct filter_term *term)
+/* The address that is generated for "Müller" has S=Muller (conf/directory/edit/naming.h). Sets the
+ * term's value to one that is transliterated in the same way, and returns false if there is none.
+ */
+static bool set_unaccented(struct search *s, const struct filter_value *value,
+                           struct filter_term *term)
 {
-    const struct filter_term **known = &s->unaccented[term->values->index];
-    struct filter_term *plain;
+    static const struct filter_value none;
+    const struct filter_value **known = &s->unaccented[value->index];
 
-    if (*known)
-        return *known;
-    plain = arena_alloc(&s->task.arena, sizeof(*plain));
-    if (!search_check(s, plain ? X4_OK : X4_ENOMEM) || !plain)
-        return NULL;
-    *plain = (struct filter_term){.field = term->field, .whole = term->whole};
-    for (const struct filter_value *v = term->values; v; v = v->next) {
-        struct filter_value *value = unaccented_value(s, v);
-
-        if (value) {
-            value->next = plain->values;
-            plain->values = value;
-        }
-    }
-    *known = plain;
-    return plain;
+    if (!*known)
+        *known = unaccented_value(s, value);
+    if (!*known)
+        *known = &none;
+    term->values = *known;
+    return *known != &none;
 }
 
 static bool fits_with_any_accents(struct search *s, const struct filter_term *term,
                                   const char *address)
 {
-    const struct filter_term *plain;
+    struct filter_term plain = *term;
 
     if (term_fits(s, term, s->addresses, address))
         return true;
-    plain = term->values ? unaccented_term(s, term) : NULL;
-    return plain && plain->values && term_fits(s, plain, s->unaccented_addresses, address);
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        if (set_unaccented(s, v, &plain) && term_fits(s, &plain, s->unaccented_addresses, address))
+            return true;
+    }
+    return false;
 }
 
-bool search_address_matches(struct search *s, const struct filter_term *term, const char *address)
+static bool fits_in_any_form(struct search *s, const struct filter_term *term, const char *address)
 {
     const char *mapped;
 
@@ -519,6 +515,11 @@ bool search_address_matches(struct search *s, const struct filter_term *term, co
         return true;
     mapped = search_mapped_address(s, slice_str(address));
     return mapped && fits_with_any_accents(s, term, mapped);
+}
+
+bool search_address_matches(struct search *s, const struct filter_term *term, const char *address)
+{
+    return selection_party_matches(s, term, address, fits_in_any_form);
 }
 
 /* ---- clues ----------------------------------------------------------------------------------- */
@@ -583,13 +584,14 @@ static void add_clues(struct search *s, struct clue **list, const struct filter_
 struct clue *clues_of_address(struct search *s, const struct filter_term *term)
 {
     struct clue **list = &s->address_clues[term->values->index];
-    const struct filter_term *plain;
+    struct filter_term plain = *term;
 
     if (*list)
         return *list;
     add_clues(s, list, term, s->addresses);
-    plain = unaccented_term(s, term);
-    if (plain)
-        add_clues(s, list, plain, s->unaccented_addresses);
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        if (set_unaccented(s, v, &plain))
+            add_clues(s, list, &plain, s->unaccented_addresses);
+    }
     return *list;
 }

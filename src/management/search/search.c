@@ -9,6 +9,7 @@
 #include "conf/directory/search.h"
 #include "management/common/printing.h"
 #include "management/search/hints.h"
+#include "management/search/selection.h"
 #include "mta/spool/damage.h"
 #include "store/shared.h"
 
@@ -51,6 +52,14 @@ struct search_progress {
 
     void (*ended)(void *ctx, int error); /* of search_run() */
     void *ctx;
+
+    /* While a selection is checked: the pass that does so, and the page that is sent afterwards. */
+    struct search_pass checking;
+    struct {
+        const struct search_pass *pass;
+        int64_t rows;
+        bool runs_to_completion;
+    } page;
 };
 
 /* ---- the filter ------------------------------------------------------------------------------ */
@@ -79,6 +88,7 @@ static bool test_field(void *ctx, size_t field, const struct filter_term *term)
     bool fits;
 
     p->undecided = false;
+    t->s->tested_field = field;
     fits = (term->field == field || takes_words(t->s, field)) &&
            t->s->pass->test(t->s, t->row, field, term);
     t->is_undecided |= p->undecided;
@@ -91,13 +101,18 @@ bool search_undecided(struct search *s)
     return false;
 }
 
-enum search_match search_evaluate(struct search *s, void *row)
+static enum search_match evaluate(struct search *s, void *row)
 {
     struct tested t = {s, row, false};
 
     if (s->pass->test && !filter_matches(s->filter, test_field, &t))
         return SEARCH_NO;
     return t.is_undecided ? SEARCH_UNDECIDED : SEARCH_YES;
+}
+
+enum search_match search_evaluate(struct search *s, void *row)
+{
+    return s->selection ? selection_evaluate(s, row, evaluate) : evaluate(s, row);
 }
 
 bool search_uses(const struct search *s, size_t field)
@@ -398,10 +413,62 @@ static bool print_portion(void *ctx, struct buf *out)
     return more;
 }
 
-void search_answer(struct search *s)
+static void send_page(struct search *s)
 {
     prepare(s);
     task_print(s, s->opening, read_portion, print_portion);
+}
+
+static bool ignore_row(struct search *s, void *row)
+{
+    (void)s;
+    (void)row;
+    return true;
+}
+
+static void check_portion_read(void *ctx, int result)
+{
+    struct search *s = ctx;
+    const struct search_progress *p = s->progress;
+
+    if (search_check(s, result) && follow_portion(s)) {
+        task_try_read(s, read_portion, check_portion_read);
+    } else if (s->error) {
+        control_reply_read_error(s->task.reply, s->error);
+        task_free(s);
+    } else if (selection_refuse(s, s->task.reply)) {
+        task_free(s);
+    } else {
+        s->pass = p->page.pass;
+        s->rows_left = p->page.rows;
+        s->runs_to_completion = p->page.runs_to_completion;
+        s->reached_ms = 0;
+        send_page(s);
+    }
+}
+
+/* A client may act on the first page before it requests the second, so all rows are checked
+ * first. */
+static void check_and_send_page(struct search *s)
+{
+    struct search_progress *p = s->progress;
+
+    p->page.pass = s->pass;
+    p->page.rows = s->rows_left;
+    p->page.runs_to_completion = s->runs_to_completion;
+    p->checking = (struct search_pass){s->pass->scan, s->pass->load, s->pass->test, ignore_row};
+    s->pass = &p->checking;
+    s->rows_left = INT64_MAX;
+    s->runs_to_completion = true;
+    task_try_read(s, read_portion, check_portion_read);
+}
+
+void search_answer(struct search *s)
+{
+    if (s->selection && s->cursor == 0)
+        check_and_send_page(s);
+    else
+        send_page(s);
 }
 
 /* ---- without one ----------------------------------------------------------------------------- */
@@ -478,4 +545,15 @@ bool search_name_matches(const struct filter_term *term, struct slice name)
             return true;
     }
     return filter_text(term, name);
+}
+
+static bool name_matches(struct search *s, const struct filter_term *term, const char *name)
+{
+    (void)s;
+    return search_name_matches(term, slice_str(name));
+}
+
+bool search_person_matches(struct search *s, const struct filter_term *term, const char *name)
+{
+    return name && selection_party_matches(s, term, name, name_matches);
 }

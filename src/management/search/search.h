@@ -108,11 +108,13 @@ struct search {
 
     /* Parsed forms of the filter's values, created on first use. */
     struct address_pattern *addresses[FILTER_VALUES_MAX];
-    const struct filter_term *unaccented[FILTER_VALUES_MAX]; /* indexed by a term's first value */
+    const struct filter_value *unaccented[FILTER_VALUES_MAX];
     struct address_pattern *unaccented_addresses[FILTER_VALUES_MAX];
     struct id_pattern *ids[FILTER_VALUES_MAX];
     struct clue *text_clues[FILTER_VALUES_MAX], *address_clues[FILTER_VALUES_MAX];
 
+    struct selection *selection; /* only if the rows are selected for an action (selection.h) */
+    size_t tested_field;         /* the field that pass->test() is testing */
     struct search_progress *progress; /* private to search.c */
 };
 
@@ -206,6 +208,8 @@ static inline bool search_text_matches(const struct filter_term *term, const cha
 /* Like filter_text(), for an object name, which may also be typed loosely, as in "ann-smith". A
  * term with "=" must match exactly, because it may select the items for a command. */
 bool search_name_matches(const struct filter_term *term, struct slice name);
+/* The same for the name of a mailbox or a user, which may be NULL. */
+bool search_person_matches(struct search *s, const struct filter_term *term, const char *name);
 
 /* ---- address.c ------------------------------------------------------------------------------- */
 

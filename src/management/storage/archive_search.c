@@ -10,6 +10,7 @@
 #include "management/mailbox/mailbox.h"
 #include "management/object/object.h"
 #include "management/search/heading.h"
+#include "management/search/selection.h"
 #include "management/storage/name_history.h"
 #include "management/storage/storage.h"
 #include "mta/retain/archive.h"
@@ -37,7 +38,7 @@ enum {
     FROM,
     TO
 };
-const struct filter_field archive_fields[] = {
+static const struct filter_field archive_fields[] = {
     [SINCE] = {"since", FILTER_SINCE, NULL, "sent or received at or after this time"},
     [UNTIL] = {"until", FILTER_UNTIL, NULL, "sent or received before this time"},
     [DIRECTION] = {"direction", FILTER_WORD, "sent|received",
@@ -233,7 +234,7 @@ static bool test_mailbox(struct search *s, struct row *row, size_t field,
 
     if (dn && !row->stored && directory_was_renamed(s->directory, dn))
         return search_undecided(s);
-    if (!dn || !search_name_matches(term, slice_str(conf_dn_leaf(dn))))
+    if (!dn || !search_person_matches(s, term, conf_dn_leaf(dn)))
         return false;
     if (!row->stored)
         return search_undecided(s);
@@ -257,6 +258,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     case UNTIL: return filter_number(term, row->delivery.delivered_ms);
     case MAILBOX:
     case FORMER: return test_mailbox(s, row, field, term);
+    case USER: return search_person_matches(s, term, x4_json_text(label_of(s, row), "user"));
     case SIZE: return filter_number(term, (int64_t)a->mail.object.content_len);
     case ID:
         return search_text_matches(term, x4_json_text(row->json, "mts-id")) ||
@@ -555,6 +557,7 @@ void control_archive_search(void *ctx, const struct admin_query *query, struct a
     if (!s)
         return;
     search_read_page(s, query);
+    selection_begin_if_asked(s, query);
     search_answer(s);
 }
 

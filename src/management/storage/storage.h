@@ -16,9 +16,6 @@
 
 #include <stdio.h>
 
-/* The fields by which the archive is searched. */
-extern const struct filter_field archive_fields[];
-
 /* For x400d --check: prints the command that removes an entry, if there is one. */
 void control_advise_on_entry(const struct store_delivery *entry, FILE *to);
 

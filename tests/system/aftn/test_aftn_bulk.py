@@ -26,11 +26,12 @@ def test_a_station_gets_the_last_hour_again(circuit):
     assert status == 1 and 'Resend 2 messages to BAAAFTAA?' in screen and '2 GG to the AFTN' in screen
     assert '1 skipped: a copy' in screen and '1 skipped: a service message' in screen
     assert '2 to BAAAFTAA' in screen and '1 to BAAAFTAB' in screen and '2 from ' in screen
-    assert 'Warning' not in screen
-    [warning] = x.mta.ctl('aftn', 'again', '--filter', 'to:BAAAFTA', '--dry-run')['affected']['warnings']
-    assert sorted(choice['term'] for choice in warning['choices']) == ['to="BAAAFTAA"', 'to="BAAAFTAB"']
-    exact = x.mta.ctl('aftn', 'again', '--filter', 'to="BAAAFTAB"', '--dry-run')
-    assert exact['matched'] == 2 and not exact['affected']['warnings']
+    for words in ('again', '--filter'), ('export',):
+        status, out, err = x.mta.run('aftn', *words, 'to:BAAAFTA')
+        assert (status, out) == (1, '') and 'to=BAAAFTA* for every address' in err
+    for text, count in ('to=BAAAFTA*', 3), ('to:BAAAFTAB', 2):
+        assert x.mta.ctl('aftn', 'again', '--filter', text, '--dry-run')['matched'] == count
+    assert x.journal('to:BAAAFTA')
     for search in ('find', 'to:BAAAFTAA OR to:BAAAFTAB'), ('cases', '--filter', 'zebra OR ann'):
         assert 'Hint: OR is not an operator' in x.mta.run('aftn', *search)[2]
     for options in [], ['--force']:
@@ -98,14 +99,11 @@ def test_an_action_skips_distress_and_unsuitable_cases(circuit):
     for text, count in (('kind=unknown-originator', 3), ('from:QQAAFTAA -priority:ss', 1), ('alarm:no', 1),
                         ('to:QAAAMHAB', 1), ('address:QQAAFTAB', 1), ('case<3', 2), ('until:-1h', 0)):
         assert len(Api(x.mta).get('/v1/aftn/cases', filter=text)['items']) == count, text
-    affected = x.mta.ctl('aftn', 'act', 'correct', '--from', 'BAAAFTAA', '--filter', 'from:QQAAFTA',
+    affected = x.mta.ctl('aftn', 'act', 'correct', '--from', 'BAAAFTAA', '--filter', 'from=QQAAFTA*',
                          '--dry-run')['affected']
-    choices = affected['warnings'][0]['choices']
     assert [(party['name'], party['count']) for party in affected['from']['commonest']] == [
         ('QQAAFTAA', 1), ('QQAAFTAB', 1)]
-    for choice in choices:
-        found = Api(x.mta).get('/v1/aftn/cases', filter=choice['term'])['items']
-        assert {case['message']['origin'].split()[-1] for case in found} == {choice['name']}
+    assert 'only a part of an AFTN address' in x.mta.run('aftn', 'act', 'give-up', '--filter', 'from:QQ')[2]
     assert 'no open case matches' in x.mta.run('aftn', 'act', 'close', '--filter', 'kind=unconfimed')[2]
     status, out, _ = x.mta.run('aftn', 'act', 'forget', '--filter', 'since:-1h')
     assert status == 1 and out.startswith('0 cases') and 'offers only correct, tell-originator' in out

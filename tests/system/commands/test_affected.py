@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Bulk commands show whose mail they affect, and searches that find nothing explain why."""
+"""Bulk commands show whose mail they affect, and refuse a filter that matches inside another name.
+Searches that find nothing explain why."""
 import re
 
 import pytest
@@ -38,40 +39,106 @@ FILTERED = ['queue delete', 'queue hold', 'mailbox delete bob', 'mailbox delete 
             'archive resend']
 
 
-def test_each_dry_run_names_the_senders_and_the_exact_form(mta):
+ACTING = FILTERED + ['queue release', 'queue return', 'queue reroute', 'queue priority --priority urgent',
+                     'mailbox export bob --format mbox', 'archive export --format mbox']
+
+
+def everything(mta):
+    return mta.ctl('queue', 'list')['counts'], mta.entries('bob'), mta.ctl('archive', 'list')
+
+
+def matched(mta, text, command='queue hold'):
+    """Returns the number of selected items, or the refusal."""
+    status, out, err = mta.run(*command.split(), '--filter', text, '--dry-run')
+    return err if status else int(out.split()[0])
+
+
+def test_each_dry_run_names_the_senders(mta):
     for command in FILTERED:
-        for text in 'from:ann', 'ann':
+        for text, senders in (('from:*ann*', {'ann': 2, 'joanna': 1}), ('from=ann', {'ann': 2}),
+                              ('from:joanna', {'joanna': 1})):
             affected = dry_run(mta, command, text)['affected']
-            assert counts(affected, 'from') == {'ann': 2, 'joanna': 1}, command
-            [warning] = affected['warnings']
-            assert warning['text'].startswith(f'{text} matches 2 different people') and not affected['notes']
-        for choice, count in zip(warning['choices'], (2, 1), strict=True):
-            exact = dry_run(mta, command, choice['term'])['affected']
-            assert counts(exact, 'from') == {choice['name']: count} and not exact['warnings']
+            assert counts(affected, 'from') == senders and not affected['notes'], command
 
 
-def test_only_a_value_that_matches_several_people_is_a_warning(mta):
-    def warnings(text, command='queue delete'):
-        return [w['text'].split(' matches ')[0] for w in dry_run(mta, command, text)['affected']['warnings']]
+def test_no_command_acts_on_a_match_inside_another_name(mta, tmp_path):
+    before = everything(mta)
+    for command in ACTING + ['queue delete --yes', 'queue delete --dry-run', 'queue hold --comment why',
+                             f'archive export --directory {tmp_path}/export']:
+        status, out, err = mta.run(*command.split(), '--filter', 'from:ann')
+        assert (status, out) == (1, ''), command
+        assert 'only a part of "joanna"' in err and 'from="ann"' in err and 'from:"*ann*"' in err, command
+    status, screen = at_terminal(mta, 'queue', 'delete', '--filter', 'to:karl')
+    assert status == 1 and '[y/N]' not in screen
+    assert matched(mta, re.search(r'write (to=".*?")', screen)[1]) == 2
+    assert everything(mta) == before and not (tmp_path / 'export').exists()
+    assert mta.ctl('queue', 'list', '--filter', 'from:ann')['total'] == 3
+    assert len(mta.ctl('mailbox', 'list', 'bob', '--filter', 'from:ann')) == 3
 
-    for text in 'from:joanna', 'from=ann,joanna', '-from:bob', 'age<2 h', 'connector:paris':
-        assert warnings(text) == [], text
-    assert warnings('to:karl') == ['to:karl']
-    assert warnings('from:joanna,ann') == ['The value ann in from:joanna,ann']
-    assert warnings('mailbox:ann', 'archive resend') == ['mailbox:ann']
-    mta.ctl('set', 'ann', f'addresses+={mta.place.user("annie")}')
-    mta.send(mta.place.user('annie'), [PARIS.user('karl')])
-    assert len(counts(dry_run(mta, 'queue hold', 'from:S=ann')['affected'], 'from')) == 2
-    assert warnings('from:S=ann') == []
+
+def test_a_whole_name_is_accepted_by_every_command(mta, tmp_path):
+    for command in reversed(ACTING + [f'archive export --directory {tmp_path}/export']):
+        assert 'only a part' not in mta.run(*command.split(), '--filter', 'from:joanna')[2], command
+    assert len(list((tmp_path / 'export').glob('*.ber'))) == 2
+    assert len(mta.entries('bob')) == 2 and mta.ctl('queue', 'list', '--filter', 'from=ann')['total'] == 2
+
+
+def test_the_api_refuses_it_too(mta):
+    api, before = Api(mta), everything(mta)
+    for answer in (api.ask('DELETE', '/v1/queue', filter='from:ann'),
+                   api.ask('POST', '/v1/queue/hold', filter='from:ann'),
+                   api.ask('POST', '/v1/queue/orders', {'action': 'delete', 'filter': 'from:ann'}),
+                   api.ask('GET', '/v1/archive/mbox', filter='mailbox:ann'),
+                   api.ask('GET', '/v1/archive', filter='mailbox:ann', for_action=1)):
+        assert answer.status == 400 and 'only a part of "joanna"' in answer.body['message']
+    assert everything(mta) == before
+    assert len(api.get('/v1/archive', filter='mailbox:ann')['items']) == 3
+
+
+def test_all_pages_are_checked_before_the_first_is_sent(mta):
+    mta.send(mta.place.user('ann'), [PARIS.user('karl')])
+    api = Api(mta)
+    assert api.ask('GET', '/v1/archive', for_action=1, limit=1, filter='from:ann').status == 400
+    page = api.get('/v1/archive', for_action=1, limit=1, filter='from:joanna')
+    assert len(page['items']) == 1 and page['next']
+
+
+def test_it_is_refused_if_the_person_has_no_mail(mta):
+    mta.ctl('queue', 'delete', '--filter', 'from=ann')
+    assert 'write from="ann"' in matched(mta, 'from:ann')
+    assert 'write to="NAME OR ADDRESS"' in matched(mta, 'to:karl')
+
+
+def test_only_a_match_that_changes_the_selection_is_refused(mta):
+    for text in 'ann', '-from:ann', 'from:bob,ann', 'from:ann*', 'from:*ann', 'to:S=karl':
+        assert 'only a part of' in matched(mta, text), text
+    for text, count in (('from:joanna,ann', 3), (f'from:ann to="{PARIS.user("karl")}"', 2),
+                        ('from:jo*', 1), ('to:karl*', 3), ('from:london', 3),
+                        ('-from:bob', 3), ('connector:par', 3), ('from:nobody', 0)):
+        assert matched(mta, text) == count, text
+    mta.ctl('queue', 'delete', '--all')
+    mta.send(mta.place.user('ann'), [PARIS.user('karla'), PARIS.user('karl')])
+    assert matched(mta, 'to:karl') == 1
+
+
+def test_a_name_that_several_local_recipients_share_is_refused(mta):
+    for name in 'Eve Smith', 'Eve Jones':
+        address = '/G=Eve' + mta.place.user(name.split()[1])
+        mta.ctl('add', 'mailbox', name, f'addresses={address}')
+        mta.send(address, [PARIS.user('karl')])
+    for text, command in ('from:eve', 'queue hold'), ('mailbox:eve', 'archive resend'):
+        assert re.search(r'write \w+="Eve \w+"', matched(mta, text, command))
+        assert matched(mta, text.replace('eve', 'smith'), command) == 1
+        assert matched(mta, text.replace('eve', '"eve jones"'), command) == 1
+        assert matched(mta, text + '*', command) == 2
 
 
 def test_the_question_shows_it_and_piped_output_does_not(mta):
-    for command in ('queue delete --filter from:ann', 'queue return --all', 'archive prune --before now',
-                    'mailbox delete bob --filter from:ann', 'archive resend --filter from:ann'):
+    for command in ('queue delete --filter from:*ann*', 'queue return --all', 'archive prune --before now',
+                    'mailbox delete bob --filter from:*ann*', 'archive resend --filter from:*ann*'):
         status, screen = at_terminal(mta, *command.split())
         assert status == 1
         assert re.search(r'\d from ann\s+\d from joanna\s.*\[y/N\]', screen, re.DOTALL), screen
-        assert ('Warning: from:ann matches 2' in screen) == ('from:ann' in command)
         status, out, err = mta.run(*command.split(), '--dry-run')
         assert status == 0 and 'would be' in out and 'joanna' not in out and ' from joanna\n' in err
     first, _, last = (entry['id'] for entry in mta.entries('bob'))
@@ -81,29 +148,6 @@ def test_the_question_shows_it_and_piped_output_does_not(mta):
         assert re.search(r'1 from ann\s+1 from joanna', screen) and 'not included' not in screen, entries
     status, screen = at_terminal(mta, 'mailbox', 'delete', 'nobody', first, last)
     assert status == 1 and screen.count('nobody') == 1, screen
-
-
-def test_a_command_that_does_not_ask_still_warns_of_several_people(mta):
-    warning = 'Warning: from:ann matches 2 different people'
-    assert warning in mta.run('queue', 'hold', '--filter', 'from:ann', '--json')[2]
-    assert warning in mta.run('queue', 'priority', '--priority', 'urgent', '--filter', 'from:ann')[2]
-    assert mta.run('queue', 'release', '--filter', 'from:joanna')[::2] == (0, '')
-    for command, count in (('queue delete', '3 deleted, 0 refused'),
-                           ('mailbox delete bob --yes', '3 entries deleted')):
-        status, out, err = mta.run(*command.split(), '--filter', 'from:ann')
-        assert (status, out) == (0, f'{count}\n') and err.startswith(warning) and 'joanna: from=' in err
-    assert warning in mta.run('archive', 'resend', '--filter', 'from:ann')[2]
-
-
-def test_spellings_that_no_term_can_tell_apart_are_one_person(mta):
-    def people(*senders):
-        body = {'list': 'queue', 'filter': 'from:karl', 'from': dict.fromkeys(senders, 1)}
-        return [len(warning['choices']) for warning in Api(mta).post('/v1/affected', body)['warnings']]
-
-    assert people('/S=Karl/ADMD= /C=FR/', '/S=KARL/ADMD= /C=FR/') == []
-    assert people('/RFC-822=karl(a)example.org/O=One/ADMD= /C=GB/',
-                  '/RFC-822=Karl(a)example.org/O=Two/ADMD= /C=GB/') == []
-    assert people('/S=Karl/ADMD= /C=FR/', '/S=KARL/ADMD= /C=FR/', '/S=Karl/ADMD= /C=DE/') == [2]
 
 
 def test_orphans_are_described_before_they_are_deleted(mta):
@@ -128,8 +172,7 @@ def test_items_of_an_older_node_and_wrong_requests(mta):
     api = Api(mta)
     [note] = api.post('/v1/affected', {'list': 'queue', 'unexamined': 7})['notes']
     assert '7 items' in note and 'older release' in note
-    for body in ({}, {'list': 'queue', 'from': []}, {'list': 'queue', 'to': {'a': -1}},
-                 {'list': 'queue', 'filter': 'mailbox:ann'}):
+    for body in ({}, {'list': 'queue', 'from': []}, {'list': 'queue', 'to': {'a': -1}}):
         assert api.ask('POST', '/v1/affected', body).status == 400
 
 

@@ -87,13 +87,12 @@ def test_each_field_of_the_filter_selects(scene):
     assert (wrong.status, wrong.body['filter']) == (400, {'at': 4, 'length': 10, 'meant': 'connector'})
 
 
-def test_a_large_preview_reads_only_a_sample_unless_it_selects_by_address(scene):
-    scene.fill(10001, 'joanna')
-    scene.fill(1, 'ann')
+def test_a_large_preview_reads_only_a_sample_but_checks_every_name(scene):
+    scene.fill(10001, 'ann')
+    scene.fill(1, 'joanna')
     sampled = scene.api.post(ORDERS, {'action': 'hold', 'filter': ''}, dry_run=1)
     assert (sampled['matched'], sampled['examined']) == (10002, 5001)
-    whole = scene.api.post(ORDERS, {'action': 'hold', 'filter': 'to:ann'}, dry_run=1)
-    assert whole['by']['recipient'] == {scene.paris.user('joanna'): 10001, scene.paris.user('ann'): 1}
+    assert scene.api.ask('POST', ORDERS, {'action': 'hold', 'filter': 'to:ann'}, dry_run=1).status == 400
 
 
 def test_an_order_touches_what_was_shown_and_runs_once(scene):

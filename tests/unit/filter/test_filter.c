@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "base/error.h"
-#include "filter/filter.h"
+#include "filter/term.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -122,6 +122,45 @@ static void case_and_composition_do_not_matter(void **state)
     }
 }
 
+static void words_are_not_split_except_at_a_wildcard(void **state)
+{
+    static const struct {
+        const char *text, *filter;
+        bool fits;
+    } cases[] = {{"/G=Ann/S=Smith/", "to:ann", true},
+                 {"Joanna Ann", "to:ann", true},
+                 {"Joanna", "to:ann", false},
+                 {"Anna", "to:ann", false},
+                 {"Ann2", "to:ann", false},
+                 {"Ann-Marie", "to:ann", false},
+                 {"O'Brien", "to:brien", false},
+                 {"Ann - Sales", "to:ann", true},
+                 {"Annü", "to:ann", false},
+                 {"Anna", "to:ann*", true},
+                 {"Joanna", "to:ann*", false},
+                 {"Joann", "to:*ann", true},
+                 {"Joanna", "to:*ann", false},
+                 {"Joanna", "to:*ann*", true},
+                 {"Ann Smith Smithson", "to:a*smith", true},
+                 {"Ann Smithson", "to:a*smith", false},
+                 {"Ann", "to:ann*ann", false},
+                 {"", "to:*", true},
+                 {"ann.smith@x.org", "to:ann", true},
+                 {"ann@x.org", "to:ann@x.org", true},
+                 {"ann@x.org", "to:@x.org", true},
+                 {"mary.ann@x.org", "to:ann@x.org", false},
+                 {"ann@x.org.uk", "to:*@x.org", false}};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct filter_term term = *parse(cases[i].filter)->terms;
+
+        term.in_words = true;
+        if (filter_text(&term, slice_str(cases[i].text)) != cases[i].fits)
+            fail_msg("%s: %s", cases[i].text, cases[i].filter);
+    }
+}
+
 static void wrong_terms_are_pointed_at(void **state)
 {
     static const struct {
@@ -199,6 +238,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rows_are_matched),
         cmocka_unit_test(case_and_composition_do_not_matter),
+        cmocka_unit_test(words_are_not_split_except_at_a_wildcard),
         cmocka_unit_test(wrong_terms_are_pointed_at),
         cmocka_unit_test(filters_are_bounded),
         cmocka_unit_test(scans_learn_what_they_can_skip),

@@ -194,6 +194,21 @@ static void test_a_job_is_counted_as_a_whole(void **state)
     assert_number(get(0, "queue?state=ready"), "total", 7);
 }
 
+static void test_no_node_acts_if_another_refuses_the_filter(void **state)
+{
+    (void)state;
+    fill();
+    submit(0, "/S=Bobby/PRMD=P2/ADMD= /C=FR/");
+    for (int node = 0; node < NODES; node++) {
+        ask(node, "DELETE /v1/queue?filter=to:bob", NULL, 400);
+        ask(node, ORDERS, "{'action':'delete','filter':'to:bob'}", 400);
+    }
+    trio_advance(1000);
+    assert_number(get(0, "queue"), "total", 10);
+    assert_number(ask(0, "DELETE /v1/queue?filter=to:bobby", NULL, 200), "done", 1);
+    assert_number(ask(0, "DELETE /v1/queue?filter=to:bob", NULL, 200), "done", 9);
+}
+
 static void test_a_preview_counts_the_addresses_of_all_nodes(void **state)
 {
     const json_t *preview;
@@ -805,6 +820,7 @@ int main(void)
         CASE(test_a_short_page_of_one_node_hides_no_rows),
         CASE(test_orders_reach_the_home_through_any_node),
         CASE(test_a_job_is_counted_as_a_whole),
+        CASE(test_no_node_acts_if_another_refuses_the_filter),
         CASE(test_a_preview_counts_the_addresses_of_all_nodes),
         CASE(test_a_preview_is_merged_with_that_of_an_older_node),
         CASE(test_a_listing_is_whole_while_a_queue_moves),

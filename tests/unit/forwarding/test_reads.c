@@ -153,7 +153,7 @@ static void ask_about_mail(void)
         404);
     post(TEXT("/v1/archive/%s/resend", first_id("/v1/archive?filter=direction:sent")), "{}");
     post(TEXT(ANNS "/%s/resend", first_id(ANNS "/entries?filter=kind:message")), "{}");
-    post("/v1/affected", "{'list':'archive','filter':'from:a','from':{'" ANN "':2,'" EVE "':1}}");
+    post("/v1/affected", "{'list':'archive','from':{'" ANN "':2,'" EVE "':1}}");
     ask("POST /v1/people/erase", "{'name':'nobody'}", 404);
     ask(TEXT("DELETE /v1/archive/%s", archived), NULL, 409);
     post("/v1/archive/prune?before=1795000020000", NULL);

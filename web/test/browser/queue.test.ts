@@ -110,11 +110,13 @@ test('a dialog shows whose mail it affects, and an empty list explains itself', 
   const otto = await world.signIn(admin, 'otto', '/queue?q=to:ann');
   await otto.click('Select all 6');
   await otto.click('Delete 6…');
-  await otto.sees('to:ann matches 2 different people');
+  await otto.sees('"ann" matches only a part of');
+  await otto.sees(`To select one person, write to="/`);
+  await otto.open('/queue?q=to:*ann*');
+  await otto.click('Select all 6');
+  await otto.click('Delete 6…');
   await otto.sees('Ann: 5, Joanna: 1');
   await otto.check('queue-affected');
-  const exact = await otto.page.locator('.exact-term code').first().innerText();
-  assert.equal(await total(london, encodeURIComponent(exact)), 5);
   for (const list of ['/queue', '/track', '/events', '/people']) {
     await otto.open(`${list}?q=${encodeURIComponent('zebra AND ann')}`);
     await otto.sees('AND is not an operator');

@@ -3,6 +3,10 @@
  * mailboxes (orphans), for the archive, and for the contents of queued items. ../routes.inc
  * explains the rows. */
 
+#define FOR_ACTION \
+    {"for-action", "boolean", \
+     "the client will act on all matches, so refuse a filter that matches inside a name"}
+
 ROUTE(POST, "/v1/messages", OPERATE, SUBMISSION, JSON, admin_upload_end, HERE(ALWAYS),
       "Submit a message; responds once the message is on stable storage")
 ROUTE(POST, "/v1/probes", OPERATE, JSON, JSON, admin_post_probe, HERE(STORE),
@@ -50,7 +54,7 @@ CALL(DELETE, "/v1/remains/{id}", EVERYTHING, NONE, JSON, orphans_delete, HERE(ST
      CONFIRM(DELETING))
 CALL(GET, "/v1/archive", CONTENTS, NONE, JSON, archive_search, HERE(STORE),
      "Search the archive, newest first (paginated)",
-     PARAMS({"filter", "string", "see /v1/archive/fields"},
+     PARAMS({"filter", "string", "see /v1/archive/fields"}, FOR_ACTION,
             {"limit", "integer", "maximum number to return; default 100", 1, 1000},
             {"cursor", "integer", "the 'next' value from the previous page", 1}))
 CALL(POST, "/v1/archive/prune", EVERYTHING, NONE, JSON, archive_prune, HERE(STORE),
@@ -82,7 +86,7 @@ CALL(GET, "/v1/mailboxes/fields", VIEW, NONE, JSON, mailbox_fields, HERE(ALWAYS)
      "List the filter fields for mailboxes")
 CALL(GET, "/v1/mailboxes{dn}/entries", CONTENTS, NONE, JSON, entry_search, HERE(STORE),
      "Search mailbox entries; pages may be short, so continue until 'next' is null",
-     PARAMS({"filter", "string", "see /v1/mailboxes/entries/fields"},
+     PARAMS({"filter", "string", "see /v1/mailboxes/entries/fields"}, FOR_ACTION,
             {"sort", "string", "-delivered (default: newest first) or delivered"},
             {"total", "boolean", "include the total number of matches"},
             {"limit", "integer", "maximum number to return; default 100", 1, 1000},

@@ -13,15 +13,15 @@ CALL(GET, "/v1/aftn/cases", VIEW, NONE, JSON, aftn_cases, AT(GATEWAY_NODE, first
      "List the cases that require operator action: alarms first, then newest first (paginated)",
      PARAMS(AFTN_GATEWAY, {"closed", "boolean", "list closed cases instead, newest first"},
             {"filter", "string", "see /v1/aftn/cases/fields; pages may then be short"},
-            AFTN_LIMIT, AFTN_CURSOR))
+            FOR_ACTION, AFTN_LIMIT, AFTN_CURSOR))
 CALL(GET, "/v1/aftn/cases/fields", VIEW, NONE, JSON, aftn_case_fields, HERE(ALWAYS),
      "List the filter fields for cases")
 CALL(GET, "/v1/aftn/cases/{id}", VIEW, NONE, JSON, aftn_case, AT(GATEWAY_NODE, first, ALWAYS),
      "Get a case with its message and actions", PARAMS(AFTN_GATEWAY))
 CALL(GET, "/v1/aftn/journal", VIEW, NONE, JSON, aftn_journal, AT(GATEWAY_NODE, first, ALWAYS),
      "Search the journal, newest first; pages may be short, so continue until 'next' is null",
-     PARAMS(AFTN_GATEWAY, {"filter", "string", "see /v1/aftn/journal/fields"}, AFTN_LIMIT,
-            AFTN_CURSOR))
+     PARAMS(AFTN_GATEWAY, {"filter", "string", "see /v1/aftn/journal/fields"}, FOR_ACTION,
+            AFTN_LIMIT, AFTN_CURSOR))
 CALL(GET, "/v1/aftn/journal/fields", VIEW, NONE, JSON, aftn_fields, HERE(ALWAYS),
      "List the filter fields for the journal")
 CALL(GET, "/v1/aftn/journal/{id}", VIEW, NONE, JSON, aftn_entry, AT(GATEWAY_NODE, first, ALWAYS),

@@ -21,7 +21,8 @@ CALL(GET, "/v1/queue", VIEW, NONE, JSON, queue, AT(ALL_QUEUES, pages, STORE),
             {"sort", "string",
              "number (default), priority, age, size or expires; prefix - to reverse"},
             {"cursor", "string", "the 'next' value from the previous page"},
-            {"after", "integer", "only items with a higher number"}))
+            {"after", "integer", "only items with a higher number"},
+            {"check-only", "boolean", NULL})) /* for the nodes of a cluster */
 CALL(GET, "/v1/queue/{id}", VIEW, NONE, JSON, queue_show, AT(ITEM_HOME, first, STORE),
      "Get a queue item with its envelope")
 CALL(POST, "/v1/queue/{id}/hold", OPERATE, NONE, JSON, hold_item, AT(ITEM_HOME, first, STORE),

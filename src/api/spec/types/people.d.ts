@@ -152,17 +152,14 @@ declare namespace Api {
 
   /**
    * The addresses of the items that a bulk action has selected, each with the number of its items.
-   * @example {"list": "queue", "filter": "from:ann", "from": {"/S=Ann/PRMD=ACME/ADMD= /C=GB/": 2}}
+   * @example {"list": "queue", "from": {"/S=Ann/PRMD=ACME/ADMD= /C=GB/": 2}}
    */
   interface SelectedAddresses {
-    /** The list that the filter searches. journal and cases are those of an AFTN gateway. */
+    /** The list that the items are from. journal and cases are those of an AFTN gateway. */
     list: 'queue' | 'entries' | 'archive' | 'journal' | 'cases';
-    filter?: string;
-    /** The sender of reports is "". An address with the count 0 is used only for warnings. */
+    /** The sender of reports is "". */
     from?: Record<string, Integer>;
     to?: Record<string, Integer>;
-    /** The DNs of mailboxes, for warnings about the field mailbox. */
-    mailbox?: Record<string, Integer>;
     /** Some addresses were omitted, or their counts are too low. */
     approximate?: boolean;
     /** The number of selected items whose addresses are unknown. */
@@ -175,17 +172,9 @@ declare namespace Api {
     others: Integer;
   }
 
-  interface AmbiguousTerm {
-    text: string;
-    /** For some of the people, a filter term that matches only that person. */
-    choices: { name: string; term: string }[];
-  }
-
   interface Affected {
     from: AffectedParties;
     to: AffectedParties;
-    /** One for each value in the filter that matches several people. */
-    warnings: AmbiguousTerm[];
     /** Sentences that say what the counts omit. */
     notes: string[];
   }

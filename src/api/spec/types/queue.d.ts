@@ -121,8 +121,8 @@ declare namespace Api {
       recipient?: Record<string, Integer>;
     };
     /**
-     * The number of items whose addresses were counted. Unless the filter tests addresses, each node
-     * counts a sample of at most 10000 items. Nodes before 0.8.0 count none.
+     * The number of items whose addresses were counted. Each node counts a sample of at most 10000
+     * items. Nodes before 0.8.0 count none.
      */
     examined?: Integer;
     /** There were too many addresses, so some are omitted, and their counts may be too low. */
@@ -140,6 +140,8 @@ declare namespace Api {
     of: Integer;
     /** The number of items for which the action was rejected, by reason. */
     refused: Record<string, Integer>;
+    /** The number of items that a release leaves because a mail rule holds them, by reason. */
+    skipped?: Record<string, Integer>;
     /** The end of the delay. */
     'due-ms': Instant | null;
   }
@@ -158,6 +160,8 @@ declare namespace Api {
     hints?: Hints;
     done: Integer;
     refused: Integer;
+    /** The number of items that a release leaves because a mail rule holds them, by reason. */
+    skipped?: Record<string, Integer>;
   }
 
   interface Routes {

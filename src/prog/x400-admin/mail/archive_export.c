@@ -60,7 +60,7 @@ static unsigned call_mta(struct archive_export *e, struct api_request request)
 static bool read_page(struct archive_export *e)
 {
     const struct api_request request = {
-        "GET", "/v1/archive?limit=" PAGE_LIMIT,
+        "GET", "/v1/archive?for-action&limit=" PAGE_LIMIT,
         .parameters = {{"filter", request_parameter(e->request, "filter")},
                        {"cursor", x4_json_text(e->page, "next")}}};
     const unsigned status = call_mta(e, request);

@@ -168,7 +168,8 @@ static int export_all(struct ctl *ctl, const char *directory)
     if (!run.index)
         return complain(EXIT_USAGE, "--directory: cannot create %s: %s", directory,
                         strerror(errno));
-    status = each_entry(ctl, &(struct search){.limit = INT64_MAX}, export_entry, &run);
+    status = each_entry(ctl, &(struct search){.limit = INT64_MAX, .is_for_action = true},
+                        export_entry, &run);
     if (fclose(run.index) != 0 && status == EXIT_DONE)
         status = cannot_write(index);
     if (status != EXIT_DONE && run.count > 0)

@@ -33,9 +33,8 @@ void tell_refusal(const json_t *refusal);
 /* Starts the command as a job, and waits for it to finish. "done" describes the result in the
  * output, such as "held". */
 int run_as_job(struct ctl *ctl, const char *done);
-/* For an action that does not run as a job: warns if its --filter matches several people.
- * Returns EXIT_DONE, or EXIT_NO_DAEMON after a message. */
-int warn_of_queue_filter(struct ctl *ctl);
+/* Prints how many items a command has skipped for each reason. */
+void show_skipped_items(const json_t *answer);
 /* Returns true if the command deletes or bounces items in bulk at a terminal. It must then run as
  * a job, which affects only the items that were counted for the question. */
 bool queue_action_needs_confirmation(const struct args *args);

@@ -140,11 +140,11 @@ static int some_items(struct ctl *ctl, const struct action *a)
 
     request_add_option(&r, "all");
     put_filters(&r);
-    if (r.status == EXIT_DONE)
-        r.status = warn_of_queue_filter(ctl);
-    if (request_print(&r, NULL) && !ctl->json)
+    if (request_print(&r, NULL) && !ctl->json) {
         printf("%lld %s, %lld refused\n", x4_json_int(r.json, "done"), a->done,
                x4_json_int(r.json, "refused"));
+        show_skipped_items(r.json);
+    }
     note_hints(ctl, r.json);
     if (r.status == EXIT_DONE && x4_json_int(r.json, "refused"))
         r.status = EXIT_REFUSED;

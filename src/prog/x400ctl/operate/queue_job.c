@@ -60,6 +60,19 @@ static void show_counts(json_t *counts, const char *lead)
     }
 }
 
+void show_skipped_items(const json_t *answer)
+{
+    show_counts(json_object_get(answer, "skipped"), "skipped: ");
+}
+
+/* Mail that a rule holds is not meant by a bulk release, so leaving it is no failure. */
+static bool has_obstacles(const json_t *skipped)
+{
+    const size_t expected = json_object_get(skipped, API_REFUSAL_HELD_BY_RULE) ? 1 : 0;
+
+    return json_object_size(skipped) > expected;
+}
+
 /* x400d has already counted the addresses. */
 static struct affected affected_by(struct ctl *ctl, const json_t *preview)
 {
@@ -87,30 +100,8 @@ static void show_preview(struct ctl *ctl, json_t *preview, const char *done)
     printf("%lld would be %s\n", x4_json_int(preview, "matched"), done);
     show_counts(json_object_get(json_object_get(preview, "by"), "connector"), "of ");
     show_counts(json_object_get(json_object_get(preview, "by"), "priority"), "");
-    show_counts(json_object_get(preview, "skipped"), "skipped: ");
+    show_skipped_items(preview);
     affected_show(affected);
-}
-
-/* A refusal is left for the action itself to report. */
-int warn_of_queue_filter(struct ctl *ctl)
-{
-    const char *filter = args_option(&ctl->args, "filter");
-    struct request preview;
-    json_t *body;
-
-    if (!filter || is_blank(filter))
-        return EXIT_DONE;
-    preview = request_begin(ctl, "POST", "/v1/queue/orders?dry-run");
-    preview.is_quiet = true;
-    body = json_pack("{s:s}", "action", args_verb(&ctl->args));
-    put_selection(ctl, body, &preview.status);
-    request_set_json(&preview, body);
-    if (request_send(&preview) && x4_json_int(preview.json, "matched") > 0) {
-        const struct affected affected = affected_by(ctl, preview.json);
-
-        affected_warn(&affected);
-    }
-    return request_end(&preview) == EXIT_NO_DAEMON ? EXIT_NO_DAEMON : EXIT_DONE;
 }
 
 static bool has_ended(const json_t *job)
@@ -141,11 +132,10 @@ static int run_job(struct ctl *ctl, json_t *body, const json_t *preview, const c
         print_json(job.json);
     } else {
         printf("%lld %s\n", x4_json_int(job.json, "done"), done);
-        show_counts(skipped, "skipped: ");
+        show_skipped_items(preview);
         show_counts(json_object_get(job.json, "refused"), "refused: ");
     }
-    if (json_object_size(skipped) ||
-        x4_json_int(job.json, "done") < x4_json_int(preview, "matched"))
+    if (has_obstacles(skipped) || x4_json_int(job.json, "done") < x4_json_int(preview, "matched"))
         job.status = EXIT_REFUSED;
     return request_end(&job);
 }
@@ -162,12 +152,8 @@ static int confirm_job(struct ctl *ctl, const json_t *preview)
     const long long count = x4_json_int(preview, "matched");
     const struct affected affected = affected_by(ctl, preview);
 
-    if (count == 0)
+    if (count == 0 || !queue_action_needs_confirmation(args))
         return EXIT_DONE;
-    if (!queue_action_needs_confirmation(args)) {
-        affected_warn(&affected);
-        return EXIT_DONE;
-    }
     JSON_FOR_MEMBER(queue, items, json_object_get(json_object_get(preview, "by"), "connector"))
         print_line(stdout, "Selected %lld item%s in the queue '%s'.", json_integer_value(items),
                    plural_s(json_integer_value(items)),

@@ -9,43 +9,34 @@ static struct tally new_tally(struct ctl *ctl)
 
 struct affected affected_begin(struct ctl *ctl, const char *list)
 {
-    return (struct affected){ctl, list, new_tally(ctl), new_tally(ctl), new_tally(ctl)};
+    return (struct affected){ctl, list, new_tally(ctl), new_tally(ctl)};
 }
 
 /* ---- counting -------------------------------------------------------------------------------- */
 
-static void count(struct affected *a, struct tally *tally, const char *address, json_int_t by)
+static void count(struct affected *a, struct tally *tally, const char *address)
 {
-    if (address && (tally_count(tally, address, by) != X4_OK || tally->has_evicted))
+    if (address && (tally_count(tally, address, 1) != X4_OK || tally->has_evicted))
         a->is_approximate = true;
-}
-
-static void count_sender(struct affected *a, const json_t *entry)
-{
-    if (x4_json_text_is(entry, "kind", "report"))
-        count(a, &a->from, "", 1);
-    else if (x4_json_text(entry, "originator"))
-        count(a, &a->from, x4_json_text(entry, "originator"), 1);
-    else
-        a->unexamined++;
 }
 
 void affected_add_entry(struct affected *a, const json_t *entry)
 {
-    count_sender(a, entry);
-    /* In a mailbox, from: also matches the recipients that a report is about. */
-    JSON_FOR(result, json_object_get(entry, "results"))
-        count(a, &a->from, x4_json_text(result, "address"), 0);
+    if (x4_json_text_is(entry, "kind", "report"))
+        count(a, &a->from, "");
+    else if (x4_json_text(entry, "originator"))
+        count(a, &a->from, x4_json_text(entry, "originator"));
+    else
+        a->unexamined++;
 }
 
 void affected_add_archived(struct affected *a, const json_t *entry)
 {
     const json_t *listed = json_object_get(entry, "to");
 
-    count_sender(a, entry);
-    count(a, &a->mailbox, x4_json_text(entry, "mailbox"), 1);
+    affected_add_entry(a, entry);
     JSON_FOR(address, listed)
-        count(a, &a->to, json_string_value(address), 1);
+        count(a, &a->to, json_string_value(address));
     if (x4_json_text_is(entry, "direction", "sent") &&
         x4_json_int(entry, "recipients") > (json_int_t)json_array_size(listed))
         a->is_approximate = true;
@@ -56,11 +47,11 @@ void affected_add_aftn(struct affected *a, const json_t *entry)
 {
     const char *originator = strrchr(x4_json_text_or(entry, "origin", ""), ' ');
 
-    count(a, &a->from, originator ? originator + 1 : NULL, 1);
+    count(a, &a->from, originator ? originator + 1 : NULL);
     for (struct slice rest = slice_str(x4_json_text(entry, "addressees")); rest.len;) {
         const struct slice address = slice_take_until(&rest, ' ');
 
-        count(a, &a->to, phrase_of("%.*s", SLICE_ARG(address)).text, 1);
+        count(a, &a->to, phrase_of("%.*s", SLICE_ARG(address)).text);
     }
 }
 
@@ -71,11 +62,9 @@ json_t *affected_describe(const struct affected *a)
     struct request r = request_begin(a->ctl, "POST", "/v1/affected");
 
     r.may_be_unknown = true;
-    request_set_json(&r, json_pack("{s:s, s:o*, s:O*, s:O*, s:O*, s:b, s:I}", "list", a->list,
-                                   "filter", json_string(args_option(&a->ctl->args, "filter")),
-                                   "from", a->from.counts, "to", a->to.counts, "mailbox",
-                                   a->mailbox.counts, "approximate", a->is_approximate,
-                                   "unexamined", (json_int_t)a->unexamined));
+    request_set_json(&r, json_pack("{s:s, s:O*, s:O*, s:b, s:I}", "list", a->list, "from",
+                                   a->from.counts, "to", a->to.counts, "approximate",
+                                   a->is_approximate, "unexamined", (json_int_t)a->unexamined));
     return request_fetch(&r, NULL);
 }
 
@@ -91,20 +80,6 @@ static void show_commonest(FILE *out, const json_t *description, const char *rol
         fprintf(out, "%8s and %lld more %s%s\n", "", others, noun, others == 1 ? "" : "s");
 }
 
-/* The terms must be copied exactly, so print_line() must not reformat their addresses. */
-static void show_warning(FILE *out, const json_t *warning)
-{
-    fputs("Warning: ", out);
-    print_safe(out, x4_json_text_or(warning, "text", ""));
-    JSON_FOR(choice, json_object_get(warning, "choices")) {
-        fputs("\n  ", out);
-        print_safe(out, x4_json_text_or(choice, "name", ""));
-        fputs(": ", out);
-        print_safe(out, x4_json_text_or(choice, "term", ""));
-    }
-    fputc('\n', out);
-}
-
 void affected_show(const json_t *description)
 {
     FILE *out = output_is_for_people() ? stdout : stderr;
@@ -114,14 +89,4 @@ void affected_show(const json_t *description)
     show_commonest(out, description, "to", "recipient");
     JSON_FOR(note, json_object_get(description, "notes"))
         print_line(out, "%s", json_string_value(note));
-    JSON_FOR(warning, json_object_get(description, "warnings"))
-        show_warning(out, warning);
-}
-
-void affected_warn(const struct affected *a)
-{
-    const json_t *description = args_option(&a->ctl->args, "filter") ? affected_describe(a) : NULL;
-
-    JSON_FOR(warning, json_object_get(description, "warnings"))
-        show_warning(stderr, warning);
 }

@@ -8,8 +8,8 @@
 
 struct affected {
     struct ctl *ctl;
-    const char *list; /* the list that the filter searches, such as "archive" */
-    struct tally from, to, mailbox;
+    const char *list; /* the list that the items are from, such as "archive" */
+    struct tally from, to;
     bool is_approximate;
     long long unexamined; /* selected items whose addresses are unknown */
 };
@@ -24,6 +24,3 @@ json_t *affected_describe(const struct affected *a);
 /* Prints a description, which may be NULL. If standard output is read by a script, the description
  * goes to standard error. */
 void affected_show(const json_t *description);
-/* For a command that shows no preview: prints only the warnings about --filter, on standard error.
- */
-void affected_warn(const struct affected *a);

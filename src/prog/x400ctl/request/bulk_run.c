@@ -202,8 +202,6 @@ int bulk_run(struct bulk *b)
         show_preview(b);
         if (confirm(args, "%s %s%s?", b->verb, counted(b, total).text, place_of(b).text))
             return EXIT_REFUSED;
-    } else if (total) {
-        affected_warn(&b->affected);
     }
     /* There is no final report if the process is killed or its terminal is lost. */
     if (b->is_resumable && total > 1 && !b->ctl->json && !args_option(args, "resume"))

@@ -111,8 +111,9 @@ json_t *bulk_find(struct bulk *b, struct ctl *source, const char *path)
     json_t *rows = NULL;
 
     if (b->status == EXIT_DONE)
-        b->status =
-            search_all(source, &(struct search){path, b->filter, .limit = SEARCH_ALL}, &rows);
+        b->status = search_all(
+            source, &(struct search){path, b->filter, .limit = SEARCH_ALL, .is_for_action = true},
+            &rows);
     JSON_FOR(row, rows) {
         /* A resumed run must not select the copies that the first run has sent. */
         const bool is_too_new = b->is_resumable && x4_json_int(row, "time-ms") > b->run_ms;

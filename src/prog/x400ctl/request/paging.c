@@ -111,6 +111,8 @@ int search_each(struct ctl *ctl, struct search *search, search_row_fn *each, voi
     r.too_long = "the filter is too long";
     request_add(&r, "filter", search->filter);
     request_add(&r, "sort", search->sort);
+    if (search->is_for_action)
+        request_add(&r, "for-action", "1");
     if (search->after)
         request_add_int(&r, "after", search->after);
     while (missing && next_page(&r, search, missing)) {

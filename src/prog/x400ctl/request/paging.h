@@ -32,7 +32,8 @@ struct search {
     const char *rows_name, *cursor_name; /* NULL: "items" and "cursor" */
     /* For events: return only higher sequence numbers. Updated to the newest number seen. */
     int64_t after;
-    bool is_off; /* set if the answer says that the archive is turned off */
+    bool is_for_action; /* x400d then refuses a filter that matches inside another name. */
+    bool is_off;        /* set if the answer says that the archive is turned off */
     /* With detects_more, one row beyond the limit is fetched, and has_more is set if it exists. */
     bool detects_more, has_more;
     int64_t first_omitted_ms; /* with has_more: the time-ms of that row */

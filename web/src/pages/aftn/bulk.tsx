@@ -101,7 +101,6 @@ export function JournalBar({
     <BulkBar
       label="Send again…"
       need="operate"
-      filter={filter}
       selection={selection}
       shown={shown}
       id={(e) => e.entry}

@@ -205,7 +205,6 @@ export function Cases({ gateway, others, tab, id }: Props & { others: Api.Gatewa
       </Loaded>
       {maySelect && (
         <BulkBar
-          filter={filter}
           label="Handle…"
           need="operate"
           selection={selection}

@@ -20,6 +20,7 @@ import {
   Notice,
   PageHead,
   Split,
+  startDownload,
   State,
   Text,
   Time,
@@ -149,19 +150,25 @@ function Nothing({ q, keeping, server }: { q: string; keeping: Keeping; server: 
   );
 }
 
-/** A link, so that the browser streams the file to the disk whatever its size. */
+/**
+ * The browser streams the file to the disk whatever its size. It would show a refused filter only as
+ * a failed download, so the filter is checked first.
+ */
+async function save(name: string, path: string, filter: string) {
+  await call('GET /v1/archive', { query: { filter, limit: 1, 'for-action': true } });
+  startDownload(name, apiUrl(path, { query: { filter } }));
+}
+
 function Export({ filter, refusal }: { filter: string; refusal: string | false }) {
-  const label = filter ? 'Export results' : 'Export all';
-  if (refusal) return <Button disabled={refusal}>{label}</Button>;
+  const name = `x400-archive-${iso(Date.now()).slice(0, 10)}.tar`;
   return (
-    <a
-      class="button"
-      href={apiUrl('/export/archive', { query: { filter } })}
-      download={`x400-archive-${iso(Date.now()).slice(0, 10)}.tar`}
+    <Button
+      disabled={refusal}
       title="Download a tar file with the original messages (BER) and an index"
+      onClick={() => save(name, '/export/archive', filter)}
     >
-      {label}
-    </a>
+      {filter ? 'Export results' : 'Export all'}
+    </Button>
   );
 }
 
@@ -196,13 +203,9 @@ function Search({ id }: { id?: Api.Id }) {
         <Button onClick={list.reload}>Refresh</Button>
         <Export filter={filter} refusal={(isEmpty || Boolean(list.error)) && 'Nothing to export'} />
         {!isEmpty && !list.error && (
-          <a
-            class="button"
-            href={apiUrl('/v1/archive/mbox', { query: { filter } })}
-            download="x400-archive.mbox"
-          >
+          <Button onClick={() => save('x400-archive.mbox', '/v1/archive/mbox', filter)}>
             Save as mbox
-          </a>
+          </Button>
         )}
       </PageHead>
       {keeping?.enabled === false && !isUnused && (

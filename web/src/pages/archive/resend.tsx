@@ -44,7 +44,6 @@ function plan(rows: Row[], address?: string): Item[] {
     addresses: {
       from: row.originator,
       to: row.to,
-      mailbox: row.mailbox,
       isCut: row.direction === 'sent' && row.recipients > row.to.length,
     },
     skip: whySkipped(row),
@@ -87,7 +86,6 @@ export function ArchiveBar({ filter, selection, shown }: ListProps<Row>) {
     <BulkBar
       label="Send again…"
       need={CHANGE}
-      filter={filter}
       selection={selection}
       shown={shown}
       id={(row) => row.id}

@@ -3,7 +3,7 @@
 import { call } from '../../api';
 import { count, plural } from '../../format';
 import { useLoad } from '../../resource';
-import { ErrorNotice, Facts, Notice, Text } from '../../ui';
+import { ErrorNotice, Facts } from '../../ui';
 
 const ADDRESSES_MOST = 1000;
 
@@ -12,32 +12,26 @@ export interface Addresses {
   /** "" for a report; undefined if unknown. */
   from?: string;
   to?: string[];
-  mailbox?: Api.Dn;
-  /** Further addresses that from: matches: those that a report is about. */
-  reported?: string[];
   /** The item has more recipients than `to` lists. */
   isCut?: boolean;
 }
 
 export const addressesOfEntry = (entry: Api.EntrySummary): Addresses => ({
   from: entry.kind === 'report' ? '' : entry.originator,
-  reported: entry.results?.map(({ address }) => address),
 });
 
 export function countAddresses(items: Addresses[]): Omit<Api.SelectedAddresses, 'list'> {
   let approximate = items.some(({ isCut }) => isCut);
-  function commonest(counted: string[], uncounted: string[] = []) {
-    const counts = new Map(uncounted.map((address) => [address, 0]));
+  function commonest(counted: string[]) {
+    const counts = new Map<string, number>();
     for (const address of counted) counts.set(address, (counts.get(address) ?? 0) + 1);
     if (counts.size > ADDRESSES_MOST) approximate = true;
     return Object.fromEntries([...counts].sort((a, b) => b[1] - a[1]).slice(0, ADDRESSES_MOST));
   }
   const senders = items.flatMap(({ from }) => from ?? []);
-  const reported = items.flatMap((item) => item.reported ?? []);
-  const from = commonest(senders, reported);
+  const from = commonest(senders);
   const to = commonest(items.flatMap((item) => item.to ?? []));
-  const mailbox = commonest(items.flatMap((item) => item.mailbox ?? []));
-  return { from, to, mailbox, approximate, unexamined: items.length - senders.length };
+  return { from, to, approximate, unexamined: items.length - senders.length };
 }
 
 /** Without a selection, nothing is requested. */
@@ -47,7 +41,7 @@ export function useAffected(selection?: Api.SelectedAddresses) {
     call('POST /v1/affected', { body: selection, signal }),
   );
   const description = question && view === question ? data : undefined;
-  // The action must not be confirmed before a warning has had the chance to appear.
+  // The action must not be confirmed before the operator has seen whose mail it affects.
   const isPending = Boolean(question) && !description && !error;
   // An x400d before 0.8.0 lacks the route, but the action itself works.
   return { description, error: error?.status === 404 ? undefined : error, isPending };
@@ -68,19 +62,6 @@ export function AffectedFacts(props: {
   const { description, error } = props.affected;
   return (
     <>
-      {description?.warnings.map(({ text, choices }) => (
-        <Notice key={text} tone="warn">
-          <Text>{text}</Text>
-          {choices.map(({ name, term }) => (
-            <div key={term} class="exact-term">
-              <Text>{name}</Text>:{' '}
-              <code>
-                <Text>{term}</Text>
-              </code>
-            </div>
-          ))}
-        </Notice>
-      ))}
       <Facts
         facts={{
           From: description && listParties(description.from, 'sender'),

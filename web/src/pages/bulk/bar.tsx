@@ -11,8 +11,6 @@ import { allRows } from './plan';
 export interface SelectedProps<T> {
   /** In the order of the list. */
   rows: Resource<T[]>;
-  /** The filter that has selected the rows, unless they were chosen one by one. */
-  filter?: string;
   onClose: () => void;
   onDone: () => void;
 }
@@ -23,7 +21,7 @@ export interface ListProps<T> {
   shown?: T[];
 }
 
-interface BulkBarProps<T> extends ListProps<T> {
+interface BulkBarProps<T> extends Omit<ListProps<T>, 'filter'> {
   label: string;
   need: Need;
   id: (row: T) => string;
@@ -35,7 +33,6 @@ interface BulkBarProps<T> extends ListProps<T> {
 export function BulkBar<T>({
   label,
   need,
-  filter,
   selection,
   shown = [],
   id,
@@ -45,7 +42,9 @@ export function BulkBar<T>({
   const [chosen, choose] = useState<T[] | 'all'>();
   const ticked = shown.filter((row) => selection.has(id(row)));
   const rows = useLoad(chosen ? 'selection' : null, async (signal) =>
-    Array.isArray(chosen) ? chosen : await allRows((query) => load(query, signal)),
+    Array.isArray(chosen)
+      ? chosen
+      : await allRows((query) => load({ ...query, 'for-action': true }, signal)),
   );
   const number = ticked.length ? count(ticked.length) : 'None';
   return (
@@ -74,7 +73,6 @@ export function BulkBar<T>({
       {chosen &&
         dialog({
           rows,
-          filter: chosen === 'all' ? filter : undefined,
           onClose: () => choose(undefined),
           onDone: selection.clear,
         })}

@@ -182,9 +182,8 @@ interface BulkDialogProps<T> {
   words: Words;
   /** The selected rows. */
   rows: Resource<T[]>;
-  /** The list that the rows are from, and the filter that has selected them. */
+  /** The list that the rows are from. */
   list: Api.SelectedAddresses['list'];
-  filter?: string;
   plan: (rows: T[]) => Item[];
   /** Names the action and its parameters, if an unfinished run must survive a reload. */
   resumeAs?: string;
@@ -204,7 +203,7 @@ interface BulkDialogProps<T> {
 }
 
 export function BulkDialog<T>(props: BulkDialogProps<T>) {
-  const { words, rows, list, filter, isDestructive, resumeAs, onClose } = props;
+  const { words, rows, list, isDestructive, resumeAs, onClose } = props;
   const [typed, setTyped] = useState('');
   const [confirmed, setConfirmed] = useState<Job>();
   const [startsOver, setStartsOver] = useState(false);
@@ -214,7 +213,7 @@ export function BulkDialog<T>(props: BulkDialogProps<T>) {
   const plan = resumed?.plan ?? whole;
   const items = plan?.filter((item) => !item.skip) ?? [];
   const addresses = countAddresses(items.flatMap((item) => item.addresses ?? []));
-  const affected = useAffected(items.length ? { list, filter, ...addresses } : undefined);
+  const affected = useAffected(items.length ? { list, ...addresses } : undefined);
   const mustType = isDestructive && items.length > TYPED_ABOVE;
   const label = `${words.verb} ${plan ? plural(items.length, words.one, words.many) : words.many}`;
   const isUntyped = mustType && typed.replace(/\D/g, '') !== String(items.length);

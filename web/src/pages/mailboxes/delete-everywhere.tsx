@@ -42,7 +42,7 @@ async function find(filter: string, signal: AbortSignal) {
     const rows = await allRows(async (query) => {
       const page = await call('GET /v1/mailboxes{dn}/entries', {
         path: { dn },
-        query: { ...query, filter, sort: 'delivered' },
+        query: { ...query, filter, sort: 'delivered', 'for-action': true },
         signal,
       });
       hints = page.hints;
@@ -101,7 +101,6 @@ export function DeleteEverywhere() {
           words={WORDS}
           rows={{ ...found, data: found.data?.items }}
           list="entries"
-          filter={filter}
           plan={(items) => items}
           isDestructive
           needsPassword

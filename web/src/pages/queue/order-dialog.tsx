@@ -139,10 +139,10 @@ function Chosen({ id }: { id: Api.Id }) {
   );
 }
 
-function addressesOf(shown: Api.OrderPreview, filter?: string): Api.SelectedAddresses {
+function addressesOf(shown: Api.OrderPreview): Api.SelectedAddresses {
   const { by, approximate, matched, examined = 0 } = shown;
   const unexamined = matched - examined;
-  return { list: 'queue', filter, from: by.sender, to: by.recipient, approximate, unexamined };
+  return { list: 'queue', from: by.sender, to: by.recipient, approximate, unexamined };
 }
 
 function Summary({ shown, affected }: { shown: Api.OrderPreview; affected: Affected }) {
@@ -196,7 +196,7 @@ export function OrderDialog({ action, target, onClose, onBegun, onDone }: OrderD
   const previewed = useLoad(question, (signal) => preview({ ...order, ...target }, signal));
   const shown = previewed.view === question ? previewed.data : undefined;
   const matched = shown?.matched ?? 0;
-  const affected = useAffected(shown && matched ? addressesOf(shown, target.filter) : undefined);
+  const affected = useAffected(shown && matched ? addressesOf(shown) : undefined);
   const mustType = action === 'delete' && matched > TYPED_ABOVE;
   const label = `${WORDS[action].verb} ${shown ? plural(matched, 'message') : 'messages'}`;
   async function run() {
