@@ -314,15 +314,21 @@ def test_setup_names_a_permit_that_keeps_a_relays_mail_from_being_marked(planned
     assert [passes_as_bob(office, client) for client in ('127.0.0.1', RELAY)] == [True, False]
 
 
-def test_an_earlier_setup_keeps_trusting_mynetworks_and_warns(planned):
-    planned.postfix.configure(
-        f'mynetworks = 127.0.0.1/32 {RELAY}/32', 'local_header_rewrite_clients = $x400_known',
-        'x400_known = permit_mynetworks permit_sasl_authenticated permit_tls_clientcerts')
+def test_nobody_is_trusted_while_postfix_has_an_earlier_setup_that_trusts_mynetworks(planned):
+    planned.postfix.configure(f'mynetworks = 127.0.0.1/32 {RELAY}/32')
     office = planned.start()
-    assert 'every client in mynetworks' in run_setup(office)[1]
-    assert [passes_as_bob(office, client) for client in (RELAY, OUTSIDE)] == [True, False]
+    test = office.postfix.configure('-h', 'x400_test').strip().replace('x400test-trusted', 'x400test')
+    office.postfix.configure('-X', 'x400_trusted')
+    office.postfix.configure(
+        f'x400_test = {test}', 'x400_permit = $x400_known',
+        'x400_known = permit_mynetworks permit_sasl_authenticated permit_tls_clientcerts')
+    office.gateway.stop()
+    office.postfix.kill()
+    office.gateway.start()  # It cannot ask Postfix yet.
+    office.postfix.start()
+    assert [passes_as_bob(office, client) for client in (RELAY, '127.0.0.1')] == [False, False]
     office.gateway.wait_event(MYNETWORKS_TRUSTED)
-    assert run_setup(office, '-t', 'none') == run_setup(office) == (0, '')
+    assert '-t NETWORK' in run_setup(office)[1]
     restart_postfix(office)
     assert [passes_as_bob(office, client) for client in ('127.0.0.1', RELAY)] == [True, False]
 

@@ -36,7 +36,7 @@ struct smtp_server {
     char name[256];
     uint64_t max_size;
     size_t max_recipients;
-    bool lmtp;
+    bool lmtp, distrusts_source;
     enum smtp_source source; /* applies only to the next transaction */
     unsigned errors;
     struct wire_input in;
@@ -115,7 +115,9 @@ static void on_helo(struct smtp_server *s, struct slice text)
 
 static void on_xforward(struct smtp_server *s, struct slice text)
 {
-    s->source = scan_is(text, "SOURCE=LOCAL") ? SMTP_SOURCE_LOCAL : SMTP_SOURCE_REMOTE;
+    const bool is_local = scan_is(text, "SOURCE=LOCAL") && !s->distrusts_source;
+
+    s->source = is_local ? SMTP_SOURCE_LOCAL : SMTP_SOURCE_REMOTE;
     say(s, "250 2.0.0 Ok");
 }
 
@@ -360,6 +362,7 @@ struct smtp_server *smtp_server_new(const struct smtp_server_settings *settings)
     snprintf(s->name, sizeof s->name, "%s", settings->name);
     s->max_size = settings->max_size;
     s->max_recipients = room;
+    s->distrusts_source = settings->distrusts_source;
     buf_init(&s->in.octets, LIMIT_SMTP_BUFFER);
     buf_init(&s->out, LIMIT_SMTP_BUFFER);
     arena_init(&s->arena, LIMIT_SMTP_BUFFER);

@@ -16,6 +16,7 @@ struct smtp_server_settings {
     const char *name;      /* the local host name; the server copies it */
     uint64_t max_size;     /* maximum message size; 0 is unlimited */
     size_t max_recipients; /* per transaction; 0 means LIMIT_SMTP_RECIPIENTS */
+    bool distrusts_source; /* treat XFORWARD SOURCE=LOCAL as REMOTE */
 };
 
 enum smtp_server_event {

@@ -199,6 +199,7 @@ void serve_lmtp(const struct gateway *g, int fd)
     s.server = smtp_server_new(&(struct smtp_server_settings){
         .name = settings ? settings->name : "localhost",
         .max_size = gateway_max_size(g),
+        .distrusts_source = postfix_trusts_mynetworks(g),
     });
     settings_unref(&settings);
     while (s.server && step(&s))

@@ -14,6 +14,10 @@
 
 enum { SILENCE_MS = 100 * SECOND_MS, TEST_MS = 5 * SECOND_MS, REQUEST_MAX = 100000 };
 
+/* The clients that Postfix trusts, according to its last answer to test_policy_socket(). */
+enum trust { TRUST_UNKNOWN, TRUST_MYNETWORKS, TRUST_LISTED };
+static _Atomic enum trust trust;
+
 /* Returns SLICE_NONE if the request has no such line. The name includes its "=". */
 static struct slice value_of(struct slice request, const char *name)
 {
@@ -54,9 +58,10 @@ static bool write_path(struct slice address, struct buf *out)
  * releases. */
 static struct smtp_reply answer_test(const struct gateway *g, struct slice context)
 {
-    static atomic_flag has_warned = ATOMIC_FLAG_INIT;
+    const enum trust now =
+        slice_eq(context, SLICE_LIT("x400test")) ? TRUST_MYNETWORKS : TRUST_LISTED;
 
-    if (slice_eq(context, SLICE_LIT("x400test")) && !atomic_flag_test_and_set(&has_warned))
+    if (atomic_exchange(&trust, now) != now && now == TRUST_MYNETWORKS)
         GATEWAY_EVENT(g, EVENT_GATEWAY_MYNETWORKS_TRUSTED,
                       EV_STR("lmtp", conf_str(&g->node, "lmtp")));
     return smtp_reply_make(250, "2.0.0", "ok");
@@ -200,4 +205,14 @@ int test_policy_socket(const struct gateway *g, struct why *why)
             "Postfix cannot open the gateway's sockets. Add the postfix user to the sockets' group "
             "(usermod -aG x400gw postfix), and restart Postfix");
     return why_blame(why, X4_ENET, FAULT_SOCKETS);
+}
+
+/* Postfix may have started after the gateway, or x400gw-postfix may have been run meanwhile. */
+bool postfix_trusts_mynetworks(const struct gateway *g)
+{
+    struct why why;
+
+    if (trust != TRUST_LISTED)
+        (void)test_policy_socket(g, &why);
+    return trust == TRUST_MYNETWORKS;
 }

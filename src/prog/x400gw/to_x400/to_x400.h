@@ -18,6 +18,9 @@ void serve_policy(const struct gateway *g, int fd);
 bool find_policy_socket(const struct gateway *g, struct conf_listener *out);
 /* Fails only if Postfix itself reports that it cannot connect to the policy socket. */
 int test_policy_socket(const struct gateway *g, struct why *why);
+/* Returns true if Postfix calls every client in mynetworks local. These often include a relay for
+ * mail from the whole Internet, so no sender then counts as verified. */
+bool postfix_trusts_mynetworks(const struct gateway *g);
 
 enum mail_stage {
     MAIL_OFFERED,    /* The mail server has not accepted the message yet. */
