@@ -2,6 +2,7 @@
 """Bounces through the Internet mail gateway reach the sender, once, and name the right recipient."""
 import contextlib
 import email
+import re
 import shutil
 import socket
 import socketserver
@@ -209,3 +210,21 @@ def test_no_backscatter_for_mail_that_did_not_come_through_the_gateway(x):
         x.mta.wait_event(BOUNCE_DROPPED, count)
     x.mta.wait_idle()
     assert not x.server.mails
+
+
+def test_a_bounce_names_the_list_and_only_its_owner_learns_the_member(crossing):
+    """One member is a disabled mailbox in a nested list, and the mail server refuses another."""
+    x = crossing()
+    x.mta.ctl('add', 'mailbox', 'Retired', 'enabled=false')
+    x.mta.ctl('add', 'list', 'Inner', '--member', 'Retired', '--member', 'bob')
+    x.mta.ctl('add', 'list', 'Team', '--member', 'Inner', '--member', x.x400('unknown'),
+              f'addresses={x.here.user("team")}', 'owner=ann')
+    assert x.codes(letter('offer'), ['team', 'ann']) == ['250 2.0.0'] * 2
+    for dsn in x.wait_mails(2):
+        assert (dsn.recipients, failed_recipients(dsn)) == ([SENDER], [x.internet('team')])
+        assert not re.search(rb'(?i)retired|inner|unknown', dsn.data)
+        parsed = email.message_from_bytes(bytes(dsn.data))
+        assert f'a member of the list {x.internet("team")}' in parsed.get_payload(0).get_payload()
+    assert len(x.mta.messages('bob')) == 1
+    x.mta.wait_reports('ann', 2)
+    assert 'Retired' in str(x.mta.reports('ann'))

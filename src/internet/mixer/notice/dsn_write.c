@@ -21,6 +21,7 @@ struct dsn {
     const struct mts_report *report;
     struct mixer_sent_mail sent;
     struct ber_list expansions; /* the originator, then the lists that the message has passed */
+    bool hides_members;         /* An outsider must not learn who is on a list. */
     size_t delivered, failed;
     const char *last_recipient;
 };
@@ -58,7 +59,7 @@ static void put_reporting_mta(struct dsn *d)
     const struct mts_trace_element *first = internal.items;
 
     notice_note_error(w, error);
-    if (e->trace.count == 0) {
+    if (e->trace.count == 0 || d->hides_members) {
         notice_field(w, "Reporting-MTA", "dns; ", w->m->settings->domain);
         return;
     }
@@ -107,7 +108,7 @@ static void put_message_fields(struct dsn *d, struct slice envid, struct slice c
         mime_put_field(&w->fields, "X400-Content-Identifier", c->content_identifier);
     if (correlator.len > 0)
         mime_put_field(&w->fields, "X400-Content-Correlator", correlator);
-    for (size_t i = d->expansions.count; i-- > 0;) {
+    for (size_t i = d->expansions.count; i-- > 0 && !d->hides_members;) {
         const struct mts_dl_expansion *e = BER_ITEM(d->expansions, struct mts_dl_expansion, i);
 
         put_step(w, "X400-Originator-and-DL-Expansion-History", &e->name, e->time);
@@ -201,7 +202,7 @@ static struct origin origin_of(struct dsn *d, const struct mts_numbered_address 
         origin.rcpt = d->sent.recipients[match.index];
     else if (d->sent.recipient_count == 1)
         origin = (struct origin){d->sent.recipients[0], .has_other_address = true};
-    else
+    else if (!d->hides_members || d->expansions.count > 1)
         origin.rcpt.address = notice_address(&d->w, name, ADDRESS_HEADING);
     return origin;
 }
@@ -257,10 +258,45 @@ static void put_details(struct notice_writer *w, const struct mts_reported_recip
                    (long long)r->number);
 }
 
+static const char unnamed[] = "an X.400 recipient";
+
+static void put_result(struct dsn *d, const struct mts_reported_recipient *r)
+{
+    if (is_delivered(r)) {
+        d->delivered++;
+        put_success(&d->w, &r->last_trace.report_type.delivery);
+    } else {
+        d->failed++;
+        put_failure(&d->w, &r->last_trace.report_type.non_delivery);
+    }
+}
+
+static void put_original_recipient(struct notice_writer *w, struct smtp_recipient rcpt)
+{
+    buf_text(&w->fields, "\r\n");
+    notice_field(w, "Original-Recipient", rcpt.orcpt ? "" : "rfc822;",
+                 rcpt.orcpt ? rcpt.orcpt : rcpt.address);
+}
+
+/* Gives a member's result under the address of the list. The details are left out, because the
+ * reply of the member's mail server usually contains the member's address. */
+static void put_member(struct dsn *d, const struct mts_reported_recipient *r,
+                       struct smtp_recipient list)
+{
+    struct notice_writer *w = &d->w;
+
+    d->last_recipient = list.address ? list.address : unnamed;
+    buf_printf(&w->words, "\nYour message was %s delivered to:\n a member of the list %s\n",
+               is_delivered(r) ? "successfully" : "not",
+               list.address ? list.address : "that you wrote to");
+    put_original_recipient(w, list);
+    notice_field(w, "Final-Recipient", "rfc822;", list.address ? list.address : "unknown");
+    put_result(d, r);
+}
+
 static void put_recipient(struct dsn *d, const struct mts_reported_recipient *r,
                           struct origin origin)
 {
-    static const char unnamed[] = "an X.400 recipient";
     const struct smtp_recipient rcpt = origin.rcpt;
     const char *addressed = rcpt.address ? rcpt.address : unnamed;
     struct notice_writer *w = &d->w;
@@ -275,19 +311,11 @@ static void put_recipient(struct dsn *d, const struct mts_reported_recipient *r,
     if (origin.has_other_address)
         buf_printf(&w->words, "%s, by way of ", d->last_recipient);
     buf_printf(&w->words, "%s\n", addressed);
-    buf_text(&w->fields, "\r\n");
-    notice_field(w, "Original-Recipient", rcpt.orcpt ? "" : "rfc822;",
-                 rcpt.orcpt ? rcpt.orcpt : rcpt.address);
+    put_original_recipient(w, rcpt);
     buf_text(&w->value, "x400; ");
     add_x400(w, &r->actual);
     mime_put_built(&w->fields, "Final-Recipient", &w->value);
-    if (is_delivered(r)) {
-        d->delivered++;
-        put_success(w, &r->last_trace.report_type.delivery);
-    } else {
-        d->failed++;
-        put_failure(w, &r->last_trace.report_type.non_delivery);
-    }
+    put_result(d, r);
     notice_field(w, "X400-Mapped-Redirect-Recipient", "rfc822;", actual);
     put_details(w, r);
 }
@@ -330,7 +358,11 @@ static void compose(struct dsn *d, bool all_recipients)
         const struct mts_reported_recipient *r = BER_ITEM(list, struct mts_reported_recipient, i);
         const struct origin origin = origin_of(d, rcpts, r);
 
-        if (all_recipients || (!is_outdated(d, r) && is_wanted(r, origin.rcpt.notify)))
+        if (!all_recipients && (is_outdated(d, r) || !is_wanted(r, origin.rcpt.notify)))
+            continue;
+        if (d->hides_members)
+            put_member(d, r, origin.rcpt);
+        else
             put_recipient(d, r, origin);
     }
     put_header(d);
@@ -349,6 +381,13 @@ static bool is_awaited(struct dsn *d, struct address_result to)
     notice_note_error(&d->w, address_check_trusted(map, &to.x400.address, &trusted));
     notice_note_error(&d->w, address_check_relay(map, NULL, &to));
     return trusted || !to.refusal;
+}
+
+/* A report that names the reporting list is meant for that list's owner, who needs the names. */
+static bool is_for_sender_about_members(const struct mts_report_envelope *e)
+{
+    return mts_report_is_about_members(&e->extensions) &&
+           !mts_extension_find(&e->extensions, MTS_EXT_REPORTING_DL_NAME);
 }
 
 /* Unlike notice_drop(), this is for a report that the sender may be waiting for. */
@@ -384,6 +423,7 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
         return refuse(&d, MIXER_UNKNOWN_SUBJECT,
                       "the report does not match any message known to the gateway", outcome);
     notice_trace(&d.w, &e->trace, &e->extensions);
+    d.hides_members = !m->is_export && is_for_sender_about_members(e);
     compose(&d, m->is_export);
     if (!d.w.error && d.delivered + d.failed == 0)
         return notice_drop(&d.w, "the sender did not request this report, or it is outdated",
