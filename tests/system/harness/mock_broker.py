@@ -47,6 +47,8 @@ class MockBroker(contextlib.AbstractContextManager):
         self.outcome_seconds = 0  # how long the broker takes to store a message
         self.rejection = None  # the name of the error condition of a rejection
         self.rejects_by_detaching = False
+        self.dead_letters = []  # the octets of the messages that a receiver has rejected
+        self.redelivers_rejected = False
         self.fatal_text = None  # A message that contains these octets makes the broker drop the connection.
         self.transfers = collections.Counter()  # from senders, by queue, whatever their outcome
         self.deliveries = collections.Counter()  # to receivers, by queue
@@ -263,7 +265,9 @@ class ServedClient(Peer):
                 self.broker.reach('accepted')
             with self.broker.lock:
                 self.unsettled.remove(entry)
-                if not is_accepted:
+                if delivery.remote_state == Delivery.REJECTED and not self.broker.redelivers_rejected:
+                    self.broker.dead_letters.append(octets)
+                elif not is_accepted:
                     self.broker.queues[name].appendleft(octets)
                     self.broker.wake()
             delivery.settle()

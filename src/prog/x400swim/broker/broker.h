@@ -75,7 +75,7 @@ static inline bool broker_is_permanent(int error)
 }
 
 struct broker_delivery {
-    struct slice octets; /* valid until broker_link_accept() or broker_link_close() */
+    struct slice octets; /* valid until broker_link_settle() or broker_link_close() */
     uint64_t size;       /* larger than octets.len if the rest was discarded */
 };
 /* Gives credit for one message, and waits for it. Keeps at most `max` of its octets. Returns
@@ -83,6 +83,9 @@ struct broker_delivery {
  * X4_ESTATE when g->stop becomes readable. After any other error, close the link. */
 int broker_link_receive(struct broker_link *link, size_t max, int64_t until,
                         struct broker_delivery *out, struct why *why);
-/* Settles the received message as accepted, so that the broker deletes it. The credit for the next
- * message goes out in the same write. */
-int broker_link_accept(struct broker_link *link, struct why *why);
+
+/* The broker deletes an accepted message. It moves a rejected one to its dead-letter queue, if it
+ * has one. */
+enum broker_outcome { BROKER_ACCEPTED, BROKER_REJECTED };
+/* Settles the received message. The credit for the next message goes out in the same write. */
+int broker_link_settle(struct broker_link *link, enum broker_outcome outcome, struct why *why);

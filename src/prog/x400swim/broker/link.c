@@ -28,7 +28,7 @@ struct broker_link {
     uint64_t last_tag;
     bool is_slow; /* see broker_link_expect_slow() */
     int64_t queue_checked_ms;
-    /* for a receiver: the message that is arriving, or that awaits broker_link_accept() */
+    /* for a receiver: the message that is arriving, or that awaits broker_link_settle() */
     struct buf octets;
     uint64_t size;
     int64_t last_piece_ms;
@@ -463,13 +463,13 @@ int broker_link_receive(struct broker_link *l, size_t max, int64_t until,
     return report(l, error, why);
 }
 
-int broker_link_accept(struct broker_link *l, struct why *why)
+int broker_link_settle(struct broker_link *l, enum broker_outcome outcome, struct why *why)
 {
     pn_delivery_t *delivery = pn_link_current(l->link);
 
     assert(has_message(l));
     l->has_carried_message = true;
-    pn_delivery_update(delivery, PN_ACCEPTED);
+    pn_delivery_update(delivery, outcome == BROKER_REJECTED ? PN_REJECTED : PN_ACCEPTED);
     pn_delivery_settle(delivery);
     forget_message(l);
     give_credit(l);

@@ -22,6 +22,7 @@ struct relay {
     struct broker_delivery delivery;
     struct conversion conversion;
     struct swim_message message;
+    struct digest digest; /* of the bare message */
     struct traffic_entry entry;
     bool is_repeated; /* The entry is from an earlier delivery. */
     bool is_stored, is_sent;
@@ -41,17 +42,17 @@ static const char *label_of(const struct digest *digest, struct arena *arena)
     return arena_keep_str(arena, &label);
 }
 
-static int convert(struct relay *r, struct digest *digest)
+static int convert(struct relay *r)
 {
     struct conversion *c = &r->conversion;
     struct mtcu_swim_input input = {&r->message, NULL, r->delivery.octets, r->link->address};
     int error = swim_message_decode(r->delivery.octets, &c->arena, &r->message, &input.fault);
 
-    if (error == X4_ENOMEM || digest_of(r->message.bare, digest))
+    if (error == X4_ENOMEM || digest_of(r->message.bare, &r->digest))
         return why_no_memory(&c->why);
     if (r->delivery.size > r->delivery.octets.len)
         input.original_size = r->delivery.size;
-    input.arrival = (struct mtcu_arrival){c->time_ms, label_of(digest, &c->arena)};
+    input.arrival = (struct mtcu_arrival){c->time_ms, label_of(&r->digest, &c->arena)};
     if (!input.arrival.label)
         return why_no_memory(&c->why);
     error = mtcu_swim_to_amhs(&c->mtcu, &input, &c->arena, &c->result);
@@ -108,8 +109,9 @@ static int find_by_values(struct relay *r)
 /* Adds the entry to the log, or replaces it with that of an earlier delivery. One transaction does
  * both, because two sources may deliver the same message at once. A refused message is logged
  * without its digest, so that it can be published again after the cause has been fixed. */
-static int store(struct relay *r, const struct digest *digest)
+static int store(struct relay *r)
 {
+    const struct slice digest = digest_view(&r->digest);
     struct conversion *c = &r->conversion;
     struct state *state = c->gateway->state;
     const uint64_t size = r->entry.amqp.len + r->entry.amhs.len + r->entry.answers.len;
@@ -118,12 +120,12 @@ static int store(struct relay *r, const struct digest *digest)
     if (error)
         return error;
     state_begin(state);
-    error = traffic_find_repeated(state, digest_view(digest), &c->arena, &r->entry);
+    error = traffic_find_repeated(state, digest, &c->arena, &r->entry);
     if (error == X4_ENOTFOUND)
         error = find_by_values(r);
     r->is_repeated = error == X4_OK;
     if (error == X4_ENOTFOUND)
-        error = traffic_add(state, &r->entry, r->entry.amhs.len ? digest_view(digest) : SLICE_NONE);
+        error = traffic_add(state, &r->entry, r->entry.amhs.len ? digest : SLICE_NONE);
     if (state_end(state, error) || state_flush(state))
         return why_no_state(&c->why);
     return X4_OK;
@@ -131,17 +133,16 @@ static int store(struct relay *r, const struct digest *digest)
 
 static int convert_and_store(struct relay *r)
 {
-    struct digest digest;
     int error;
 
     conversion_end(&r->conversion);
     error = conversion_begin(&r->conversion, r->link->gateway);
     if (!error)
-        error = convert(r, &digest);
+        error = convert(r);
     if (!error)
         error = describe(r);
     if (!error)
-        error = store(r, &digest);
+        error = store(r);
     if (error)
         observe_failure(r->link->gateway, FAULT_INBOUND, r->conversion.why.text);
     return error;
@@ -201,6 +202,23 @@ static void log_deferral(const struct swim_link *link, const struct why *why)
                   EV_STR("detail", why->text));
 }
 
+/* A refused message is rejected, so that the broker can keep it in a dead-letter queue. Some
+ * brokers deliver a rejected message again instead, which would block the source and repeat the
+ * notice without end. A message that comes back is therefore accepted. */
+static enum broker_outcome choose_outcome(struct relay *r)
+{
+    static const struct state_table rejected = {"rejected", 10 * MINUTE_MS};
+    struct state *state = r->link->gateway->state;
+    const struct slice key = digest_view(&r->digest);
+    struct slice unused;
+
+    if (r->entry.amhs.len)
+        return BROKER_ACCEPTED;
+    if (state_get(state, &rejected, key, &r->conversion.arena, &unused) != X4_ENOTFOUND)
+        return BROKER_ACCEPTED;
+    return state_put(state, &rejected, key, SLICE_NONE) ? BROKER_ACCEPTED : BROKER_REJECTED;
+}
+
 /* Retries until the MTA has the message, or the thread must end. If the connection to the broker
  * fails meanwhile, the retries continue, so that the message is delivered only once more. */
 static int relay(struct swim_link *link, struct broker_delivery delivery, struct why *why)
@@ -222,10 +240,10 @@ static int relay(struct swim_link *link, struct broker_delivery delivery, struct
      * a refused message is not recognized, so that proves nothing either. */
     if (!error && !r.is_repeated && r.entry.amhs.len)
         swim_link_note_transfer(link);
+    if (!error && !link_error)
+        link_error = broker_link_settle(link->connection, choose_outcome(&r), why);
     conversion_end(&r.conversion);
-    if (error)
-        return X4_ESTATE;
-    return link_error ? link_error : broker_link_accept(link->connection, why);
+    return error ? X4_ESTATE : link_error;
 }
 
 /* ---- the source's thread --------------------------------------------------------------------- */
