@@ -99,6 +99,15 @@ static bool is_blank(const struct or_attribute *admd)
     return admd && slice_eq(admd->text, SLICE_LIT(" "));
 }
 
+static unsigned depth_of(const struct or_attribute *item)
+{
+    enum { BELOW_UNITS = OR_OU + 5 };
+
+    if (!has_value(item) && item->attr != OR_DDA)
+        return 0;
+    return item->attr <= OR_OU ? item->attr + item->index + 1 : BELOW_UNITS;
+}
+
 int route_space_traits(struct slice space, struct arena *arena, struct route_space_traits *out)
 {
     struct or_attributes list;
@@ -113,6 +122,8 @@ int route_space_traits(struct slice space, struct arena *arena, struct route_spa
         out->names_domain |= item->attr == OR_PRMD && has_value(item);
         out->names_part |= is_part && has_value(item);
         out->is_foreign &= item->attr == OR_DDA;
+        if (depth_of(item) > out->depth)
+            out->depth = depth_of(item);
     }
     return error;
 }

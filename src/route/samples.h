@@ -16,6 +16,9 @@ struct route_space_traits {
     bool names_domain; /* specifies a PRMD */
     bool names_part;   /* specifies an organization, a unit, a person or a DDA */
     bool is_foreign;   /* specifies only domain-defined attributes (DDAs) */
+    /* The lowest level that it restricts, from 1 for C to 8 for OU4. A name or a DDA of any value
+     * counts as 9. */
+    unsigned depth;
 };
 int route_space_traits(struct slice space, struct arena *arena, struct route_space_traits *out);
 

@@ -27,7 +27,7 @@ static enum mta_permission check_senders(struct mta_settings *s, const struct co
         if (found > 0)
             return MTA_REJECTED;
         if (!found && permission != MTA_PERMITTED)
-            found = conf_has_sender(s->directory, object, "accept-from", address, &s->senders[i]);
+            found = conf_accepts_sender(s->directory, object, address, &s->senders[i]);
         if (found < 0)
             return MTA_PERMISSION_NOMEM;
         if (found)

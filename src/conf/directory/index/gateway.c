@@ -5,7 +5,9 @@
  * and their maps. */
 #include "conf/directory/index/gateway.h"
 
+#include "base/limits.h"
 #include "conf/directory/index/index.h"
+#include "conf/directory/index/parties.h"
 #include "conf/schema/values.h"
 #include "internet/mixer/address/map.h"
 
@@ -260,4 +262,50 @@ const struct conf_object *conf_gateway_find(const struct directory *directory, c
     else
         buf_text(why, "no gateway is configured");
     return NULL;
+}
+
+/* Returns 1 if a mailbox or list lies below the first `depth` levels of the address, 0 if none
+ * does, or X4_ENOMEM. */
+static int has_local_users(const struct directory *directory, const struct or_address *address,
+                           unsigned depth)
+{
+    const struct conf_object *found = NULL;
+    struct buf key;
+    int error;
+
+    buf_init(&key, LIMIT_ENVELOPE_ARENA);
+    error = or_address_key(address, &key);
+    if (!error && !buf_cstr(&key))
+        error = X4_ENOMEM;
+    if (!error)
+        found = directory_find_within(directory, buf_cstr(&key), (enum directory_level)depth);
+    buf_free(&key);
+    return error ? X4_ENOMEM : found && found->class_->id != CONF_CONTACT;
+}
+
+int conf_internet_sender_depth(const struct directory *directory, const struct or_address *address,
+                               struct arena *arena, unsigned *depth)
+{
+    *depth = 0;
+    for (const struct conf_object *gateway = NULL;
+         !*depth && (gateway = directory_next(directory, CONF_GATEWAY, gateway));) {
+        const struct address_map *map = conf_gateway_map(directory, gateway);
+        struct address_place place;
+        int is_shared;
+
+        if (address_locate(map, address, arena, &place))
+            return X4_ENOMEM;
+        if (!place.is_at_gateway)
+            continue;
+        is_shared = place.is_mapped
+                        ? 1
+                        : has_local_users(directory, address_map_null_sender(map), place.depth);
+        if (is_shared < 0)
+            return is_shared;
+        if (!is_shared)
+            *depth = place.depth;
+        else if (place.is_internet)
+            *depth = DIRECTORY_LEVEL_OU4 + 1;
+    }
+    return X4_OK;
 }

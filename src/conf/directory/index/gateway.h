@@ -27,6 +27,11 @@ int conf_gateway_of_synced_alias(const struct directory *directory,
  * senders, or X4_ENOMEM. */
 int conf_gateway_check_open(const struct directory *directory, const struct conf_object *gateway,
                             const struct or_address *recipient, struct arena *arena);
+/* Checks whether an address is one that a gateway of this directory gives to unverified Internet
+ * senders. If so, sets *depth to the level (see route_space_traits) that an address space must
+ * restrict to set such senders apart from X.400 users. Otherwise sets it to 0. X4_OK, X4_ENOMEM. */
+int conf_internet_sender_depth(const struct directory *directory, const struct or_address *address,
+                               struct arena *arena, unsigned *depth);
 
 /* Describes how an Internet or O/R address is mapped as originator, in a heading and as recipient,
  * and how each result maps back. *out is the API's GatewayMap. Returns X4_OK, X4_ENOMEM, or

@@ -7,9 +7,10 @@
 #include "conf/directory/index/parties.h"
 
 #include "base/limits.h"
+#include "conf/directory/index/gateway.h"
 #include "conf/directory/index/index.h"
 #include "conf/schema/values.h"
-#include "route/route.h"
+#include "route/samples.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -424,18 +425,68 @@ static int identify(struct conf_sender *s, const struct directory *directory,
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
+/* Returns 1 if the attribute names the sender, or a list that contains it; 0; or X4_ENOMEM. */
+static int find_named(const struct directory *directory, const struct conf_object *holder,
+                      const struct key_list *index, const struct or_address *address,
+                      struct conf_sender *memory)
+{
+    int error;
+
+    if (!index || index->count == 0)
+        return 0;
+    error = identify(memory, directory, address);
+    return error ? error : has_any(directory, holder, index, memory);
+}
+
 int conf_has_sender(const struct directory *directory, const struct conf_object *holder,
                     const char *attribute, const struct or_address *address,
                     struct conf_sender *memory)
 {
     const struct key_list *index = index_of(holder, attribute);
     size_t n;
-    int found = find_space(index, address, &n);
+    const int found = find_space(index, address, &n);
 
-    if (found || !index || index->count == 0)
-        return found;
-    found = identify(memory, directory, address);
-    return found ? found : has_any(directory, holder, index, memory);
+    return found ? found : find_named(directory, holder, index, address, memory);
+}
+
+/* Returns 1 if one of the address spaces admits the sender, 0 if none does, or X4_ENOMEM. */
+static int find_admitting_space(const struct directory *directory, const struct route_table *spaces,
+                                const struct or_address *address, struct arena *arena)
+{
+    struct route_matches matches;
+    unsigned depth;
+
+    if (route_match(spaces, address, arena, &matches))
+        return X4_ENOMEM;
+    if (matches.count == 0)
+        return 0;
+    if (conf_internet_sender_depth(directory, address, arena, &depth))
+        return X4_ENOMEM;
+    if (depth == 0)
+        return 1;
+    for (size_t i = 0; i < matches.count; i++) {
+        struct route_space_traits traits;
+
+        if (route_space_traits(matches.items[i].rows->space, arena, &traits))
+            return X4_ENOMEM;
+        if (traits.depth >= depth)
+            return 1;
+    }
+    return 0;
+}
+
+int conf_accepts_sender(const struct directory *directory, const struct conf_object *holder,
+                        const struct or_address *address, struct conf_sender *memory)
+{
+    const struct key_list *index = index_of(holder, "accept-from");
+    struct arena arena;
+    int found = 0;
+
+    arena_init(&arena, LOOKUP_ARENA);
+    if (index && index->spaces)
+        found = find_admitting_space(directory, index->spaces, address, &arena);
+    arena_free(&arena);
+    return found ? found : find_named(directory, holder, index, address, memory);
 }
 
 int conf_is_member(const struct directory *directory, const struct conf_object *list,

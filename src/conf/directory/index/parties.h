@@ -109,6 +109,10 @@ int conf_find_sources(const struct directory *directory, const struct conf_objec
 int conf_has_sender(const struct directory *directory, const struct conf_object *holder,
                     const char *attribute, const struct or_address *address,
                     struct conf_sender *memory);
+/* Like conf_has_sender(), for the holder's accept-from. Internet senders have addresses in our own
+ * domain, so they match an address space only if it names their gateway or an Internet address. */
+int conf_accepts_sender(const struct directory *directory, const struct conf_object *holder,
+                        const struct or_address *address, struct conf_sender *memory);
 /* Like conf_has_sender(), for an attribute that would name only this list. */
 int conf_is_member(const struct directory *directory, const struct conf_object *list,
                    const struct or_address *address, struct conf_sender *memory);

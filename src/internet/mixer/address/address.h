@@ -88,6 +88,17 @@ int address_check_trusted(const struct address_map *map, const struct or_address
                           bool *trusted);
 /* Sets *own if the address is in the gateway's own management domain. Error: X4_ENOMEM. */
 int address_check_own(const struct address_map *map, const struct or_address *x400, bool *own);
+
+struct address_place {
+    bool is_at_gateway; /* It is directly below the gateway's O/R address. */
+    bool is_internet;   /* It contains an Internet address, or stands for the null sender. */
+    bool is_mapped;     /* A mapping gives the gateway's O/R address to X.400 users too. */
+    unsigned depth;     /* the number of levels in the gateway's O/R address */
+};
+/* Describes where an O/R address lies relative to the gateway's. Error: X4_ENOMEM. */
+int address_locate(const struct address_map *map, const struct or_address *x400,
+                   struct arena *arena, struct address_place *out);
+
 /* Uses local-domains and relay-from to check whether an originator may send to a recipient that
  * address_to_internet() has mapped, and sets recipient->refusal if not. A NULL originator is
  * treated as untrusted. Error: X4_ENOMEM. */

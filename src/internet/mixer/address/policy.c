@@ -190,6 +190,28 @@ int address_check_own(const struct address_map *map, const struct or_address *x4
     return error;
 }
 
+int address_locate(const struct address_map *map, const struct or_address *x400,
+                   struct arena *arena, struct address_place *out)
+{
+    struct or_attributes attributes;
+    struct address_prefix prefix;
+    struct slice ours, theirs;
+
+    *out = (struct address_place){.depth = map->prefix.depth};
+    if (or_address_attributes(x400, arena, &attributes))
+        return X4_ENOMEM;
+    prefix = address_prefix_of(&attributes);
+    if (address_prefix_key(&map->prefix, arena, &ours) ||
+        address_prefix_key(&prefix, arena, &theirs))
+        return X4_ENOMEM;
+    out->is_at_gateway = slice_eq(ours, theirs);
+    if (!out->is_at_gateway)
+        return X4_OK;
+    out->is_internet = address_has_dda(&attributes) || or_address_equal(x400, &map->null_sender);
+    out->is_mapped = address_find(map, ADDRESS_OR_TO_DOMAIN, ours) != NULL;
+    return X4_OK;
+}
+
 static int check_relay(const struct address_map *map, const struct or_address *originator,
                        struct arena *arena, struct address_result *recipient)
 {

@@ -216,26 +216,15 @@ static int check_recipient(struct address_task *t)
  * gateway's prefix, for systems without domain-defined attributes. */
 static int check_unverified_address(struct address_task *t)
 {
-    struct or_attributes attributes;
-    struct address_prefix prefix;
-    struct slice ours, theirs;
+    struct address_place place;
 
     if (t->result.rule == ADDRESS_BY_NULL_SENDER)
         return X4_OK;
     if (t->result.rule != ADDRESS_BY_ALIAS || at_our_domains(t))
         return X4_ENOTFOUND;
-    if (or_address_attributes(&t->result.x400.address, t->arena, &attributes))
+    if (address_locate(t->map, &t->result.x400.address, t->arena, &place))
         return X4_ENOMEM;
-    prefix = address_prefix_of(&attributes);
-    if (address_prefix_key(&t->map->prefix, t->arena, &ours) ||
-        address_prefix_key(&prefix, t->arena, &theirs))
-        return X4_ENOMEM;
-    if (!slice_eq(ours, theirs))
-        return X4_ENOTFOUND;
-    /* If the gateway's prefix is mapped to a domain, it also contains X.400 users. */
-    if (address_find(t->map, ADDRESS_OR_TO_DOMAIN, ours))
-        return X4_ENOTFOUND;
-    return X4_OK;
+    return place.is_at_gateway && !place.is_mapped ? X4_OK : X4_ENOTFOUND;
 }
 
 static int map(struct address_task *t, struct slice internet)
