@@ -22,7 +22,7 @@ CANNOT_START, NOT_FOLLOWED = 20059, 20651
 PROGRAM, MODULE = X400D.relative_to(BUILD), 'src/store/postgresql/x400d-postgresql.so'
 # Each is an object and a setting from src/management/common/new_attributes.c. The last release has
 # RELEASED_ATTRIBUTE, and lacks NEW_ATTRIBUTE, which is None until a class gets its first new attribute.
-RELEASED_ATTRIBUTE = '--class', 'gateway', 'Internet', 'rewrite-senders=true'
+RELEASED_ATTRIBUTE = '--class', 'gateway', 'Internet', 'drop-labels-up-to=unclassified'
 NEW_ATTRIBUTE = None
 
 

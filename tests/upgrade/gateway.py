@@ -8,7 +8,7 @@ import uuid
 
 from harness import apdu
 from harness.crossing import SENDER, Crossing
-from harness.gateway import CONFIGURED, DOMAIN
+from harness.gateway import DOMAIN
 from harness.mta import wait_for
 from harness.p1client import P1Error
 from harness.p1server import P1Server
@@ -93,12 +93,6 @@ def reported(x):
     post(x, '', sent['short-address'], notice(sent))
     x.mta.wait_reports('max', 1)
     return sent
-
-
-def rewrite_senders(x):
-    before = len(x.gateway.events(CONFIGURED))
-    x.mta.ctl('set', '--class', 'gateway', 'Internet', 'rewrite-senders=true')
-    x.gateway.wait_event(CONFIGURED, before + 1)
 
 
 def handed_over(x):
@@ -197,7 +191,6 @@ def returned(x):
 def record(world, out):
     with contextlib.ExitStack() as stack:
         x = prepare(Crossing(world, stack, {'rate-limit': 100}, tapped=True))
-        rewrite_senders(x)
         facts = {'outbound': to_internet(x), 'reported': reported(x), 'handed-over': handed_over(x),
                  'reused': reuse_an_identifier(x), 'half-delivered': half_delivered(x),
                  'inbound': from_internet(x), 'half': half_passed_on(x), 'unacknowledged': unacknowledged(x)}

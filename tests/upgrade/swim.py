@@ -22,7 +22,7 @@ from upgrade import clock, recording
 from upgrade.recording import NOWHERE
 
 FORMS = ('killed', 'stopped', 'backup')
-KINDS_OF_RECORD = ('done', 'settings', 'lost-spans', 'lost-lines', 'clock', 'initial-addresses')
+KINDS_OF_RECORD = ('done', 'settings', 'lost-spans', 'lost-lines', 'clock', 'rejected')
 TOWER = 'IUTAMHAA'
 PARTLY_PASSED = outward('MAYDAY OUT', 'SS', ['BAAAFTAA', 'BCAAFTAA'])
 
@@ -34,7 +34,7 @@ class Site(SwimSite):
     def __init__(self, world, broker=None, **attributes):
         super().__init__(world.directory, broker or MockBroker(host=BROKER_HOST))
         self.enter_context(self.broker)
-        self.objects = self.site({'default-kind': None, **attributes})['objects']
+        self.objects = self.site({'default-kind': 'unspecified', **attributes})['objects']
         self.mta = world.mta(self.here, {'objects': self.objects}, debug=False)
         self.gateway = SwimGateway(self.gate, world.directory / self.gate.name, self.mta,
                                    {'lmtp': None, **self.broker.node_keys()})

@@ -17,7 +17,7 @@ from harness.mta import wait_for
 from harness.swim import BROKER_HOST, DEFERRED_TO_MTA, FIRST, QUEUES, SECOND, SOURCE
 from upgrade import clock, recording, swim
 
-# The gateway has no default-kind. Both of these sources are topics, but only the added one is marked as such.
+# default-kind is unspecified. Both of these sources are topics, but only the added one is marked as such.
 INITIAL_SOURCE, ADDED_SOURCE, ADDED_TARGET = 'met', 'notam', 'added'
 AT_FIRST, AT_SECOND, AT_ADDED = 'BAAAFTAA', 'BCAAFTAA', 'BCAAADDD'
 ROUNDS = 10  # the most that the gateway allows

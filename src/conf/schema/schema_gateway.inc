@@ -91,10 +91,6 @@ static const struct conf_attribute gateway_attributes[] = {
            "X.400 envelope information to add as header fields: only the identifier and trace, "
            "or all fields defined in RFC 2156",
            .page = "To the Internet", .label = "X.400 headers"),
-    A("rewrite-senders", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Send only from addresses that the site can sign for and that need no quotes. Internet mail "
-      "that X.400 passes on is then from the list or forwarding mailbox, with the author in "
-      "Reply-To, and a name with a space gets a short address. x400ctl add gateway enables this"),
     A("heading-comments", BOOL, 0, 0, "false", "", LIVE, 0,
       "Add telephone numbers and reply requests as comments after addresses"),
     DROP_LABELS("in Internet mail"),

@@ -19,9 +19,9 @@ static const struct conf_attribute swim_gateway_attributes[] = {
     A("topics", TEXTS, 0, 64, "[]", "", LIVE, 0,
       "AMQP addresses among the targets and sources that are topics", .example = "met.reports"),
     CHOICE(
-        "default-kind", ENUM, default_kind_values, "\"unspecified\"", LIVE, 0,
-        "How to treat AMQP addresses that the topics attribute does not list. The recommended "
-        "value, queue, treats them as queues, unless they begin with topic:// or dsub://. With "
+        "default-kind", ENUM, default_kind_values, "\"queue\"", LIVE, 0,
+        "How to treat AMQP addresses that the topics attribute does not list. With queue, they "
+        "are treated as queues, unless they begin with topic:// or dsub://. With "
         "unspecified, the broker may treat them as topics, which can lose messages"),
     A("subscription-name", IA5, 1, 64, NULL, "", LIVE, 0,
       "Name prefix for the gateway's durable topic subscriptions; must be unique on the broker. "

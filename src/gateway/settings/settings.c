@@ -23,12 +23,11 @@ static int first_of(struct conf_errors *errors, struct why *why)
     return why_set(why, X4_ECONFIG, "%s", text);
 }
 
-static int make_directory(const struct conf_document *document, struct directory **out,
-                          struct conf_errors *errors)
+static int make_directory(const struct conf_document *document, enum directory_mode mode,
+                          struct directory **out, struct conf_errors *errors)
 {
     struct directory *empty = directory_empty();
-    const int error =
-        empty ? directory_apply(empty, document, DIRECTORY_REPLACE, out, errors) : X4_ENOMEM;
+    const int error = empty ? directory_apply(empty, document, mode, out, errors) : X4_ENOMEM;
 
     directory_unref(&empty);
     return error;
@@ -97,7 +96,7 @@ static int take_from_file(const struct gateway *g, json_t *extract, struct why *
 
     conf_errors_init(&errors, conf_str(&g->node, "directory"));
     if (conf_document_load(errors.file, &document, &errors) ||
-        make_directory(&document, &directory, &errors))
+        make_directory(&document, DIRECTORY_REPLACE, &directory, &errors))
         error = first_of(&errors, why);
     else
         error = take_list(g, extract, directory_json(directory, false), why);
@@ -133,6 +132,7 @@ int settings_fetch(const struct gateway *g, json_t **extract, struct why *why)
 
 /* ---- the settings ---------------------------------------------------------------------------- */
 
+/* An earlier release may have written the extract, so it is read like stored objects. */
 int settings_make(const struct settings_type *type, json_t *extract, struct settings **out,
                   struct why *why)
 {
@@ -150,7 +150,7 @@ int settings_make(const struct settings_type *type, json_t *extract, struct sett
     error = s->text ? digest_of(slice_str(s->text), &s->version) : X4_ENOMEM;
     if (error || json_object_size(s->extract) != json_object_size(extract))
         error = why_no_memory(why);
-    else if (make_directory(&document, &directory, &errors))
+    else if (make_directory(&document, DIRECTORY_REVERT, &directory, &errors))
         error = first_of(&errors, why);
     else
         error = type->derive(s, directory, why);

@@ -24,8 +24,9 @@ int mixer_sender_to_x400(const struct mixer *m, const char *internet, enum addre
 int mixer_address_to_internet(const struct mixer *m, const struct or_address *x400,
                               enum address_role role, struct address_result *out)
 {
+    /* An export cannot store a short address, so a reply to one would not arrive. */
     const struct address_mapper mapper = {m->settings->map, m->memory,
-                                          .avoids_quotes = m->settings->rewrites_senders};
+                                          .avoids_quotes = !m->is_export};
 
     return address_to_internet(&mapper, x400, role, m->arena, out);
 }

@@ -29,8 +29,7 @@ struct mixer_settings {
     const char *authentication_host;
 
     /* Settings for mail to the Internet. */
-    int label_limit;       /* drop-labels-up-to, see mts_may_drop() */
-    bool rewrites_senders; /* send only from our own, unquoted addresses; see forwarder.c */
+    int label_limit; /* drop-labels-up-to, see mts_may_drop() */
     bool all_x400_headers;
     bool heading_comments; /* add telephone numbers and "Reply requested" after addresses */
 

@@ -22,7 +22,6 @@ enum { CONNECTOR_ROWS = 2 };
 static const struct new_attribute new_attributes[] = {
     {"0.4", "aftn-gateway", "connector"},
     {"0.4", "gateway", "connector"},
-    {"0.8", "gateway", "rewrite-senders"},
     {"0.6", "rule"},
     {"0.6", "server", "backup-routes"},
     {"0.6", "server", "default-size-quota"},

@@ -265,26 +265,6 @@ void impact_check_swim_targets(struct impact *h, const struct conf_object *befor
     }
 }
 
-/* The kind is not set automatically, because a site file from release 0.5 must keep its meaning.
- * x400swim itself gives a kind to the addresses that are added later. */
-void impact_check_swim_kinds(struct impact *h, const struct conf_object *before,
-                             const struct conf_object *after)
-{
-    const char *address;
-
-    if (before || !after || conf_is_set(after, "default-kind"))
-        return;
-    for (size_t i = 0; (address = conf_swim_address(after, i)); i++) {
-        if (conf_swim_kind(after, address) != CONF_SWIM_UNSPECIFIED)
-            continue;
-        impact_report(h, IMPACT_SWIM_NO_KIND, after,
-                      "the broker may lose messages at its address %s, which is not marked as "
-                      "a queue or a topic; set default-kind=queue, and list any topics in topics",
-                      address);
-        return;
-    }
-}
-
 void impact_check_aftn_duties(struct impact *h, const struct conf_object *before,
                               const struct conf_object *after)
 {

@@ -34,7 +34,6 @@ enum impact_kind {
     IMPACT_AFTN_UNMAPPED,
     IMPACT_AFTN_DUTY,
     IMPACT_SWIM_UNROUTED,
-    IMPACT_SWIM_NO_KIND,
     IMPACT_FOLDERS_SHARED,
     IMPACT_MEMBERS_LOST,
     IMPACT_FOREIGN_DOMAIN,
@@ -49,7 +48,6 @@ enum impact_kind {
     IMPACT_MAIL_DIVERTED,
     IMPACT_MATCHES_NOTHING,
     IMPACT_BOUNCES_OFF_SITE,
-    IMPACT_SENDER_REJECTED,
     IMPACT_DOMAIN_CHANGED,
     IMPACT_KINDS
 };
@@ -172,11 +170,11 @@ impact_check_fn impact_check_members, impact_check_parties,
 impact_check_fn impact_check_identity;                              /* identity.c */
 impact_check_fn impact_check_spelling, impact_check_wildcards;      /* spelling.c */
 impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
-impact_check_fn impact_check_swim_targets, impact_check_swim_kinds; /* aftn.c */
+impact_check_fn impact_check_swim_targets;                          /* aftn.c */
 impact_check_fn impact_check_patterns;                              /* spelling.c */
 impact_check_fn impact_check_stations;                              /* stations.c */
 /* internet_senders.c */
-impact_check_fn impact_check_internet_senders, impact_check_alias_domain;
+impact_check_fn impact_check_alias_domain;
 impact_check_fn impact_check_internet_domain;
 /* These checks are called once, after all changed objects have been checked. */
 void impact_check_lost_addresses(struct impact *h);

@@ -42,7 +42,7 @@ static const char *short_sender(const struct directory *directory,
                                 struct arena *arena)
 {
     const struct address_mapper mapper = {conf_gateway_map(directory, gateway),
-                                          .avoids_quotes = conf_bool(gateway, "rewrite-senders")};
+                                          .avoids_quotes = true};
     struct address_result mapped;
 
     if (address_to_internet(&mapper, address, ADDRESS_ORIGINATOR, arena, &mapped) ||

@@ -68,7 +68,7 @@ static int adopt_settings(const struct gateway *g, const struct settings *s, str
     const int error = editions_load(g, s, why);
 
     if (!error)
-        initial_addresses_record(g->state, amhs->object);
+        initial_addresses_retire(g->state, amhs->object);
     return error;
 }
 

@@ -190,7 +190,6 @@ def ways_to(target):
 
 
 def test_targets_that_partners_cannot_reach(mta):
-    mta.ctl('set', gateway_dn(mta.place), 'rewrite-senders=true')
     mta.ctl('add', 'contact', 'Luc', PARIS.user('luc'))
     mta.ctl('member', 'add', 'team', 'Luc')
     to_internet = [*ways_to(OUTSIDE), ('set', 'Luc', f'target={OUTSIDE}'),

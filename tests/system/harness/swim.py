@@ -95,7 +95,7 @@ class SwimSite(contextlib.ExitStack):
         return {'objects': centre_objects(self.here, [self.tester], server={'archive': True}) | {
             self.dn: {'control-position': self.here.user('control'), 'default-originator': DEFAULT_ORIGINATOR,
                       'targets': self.targets(BA=FIRST, BC=SECOND), 'sources': [self.broker.address(SOURCE)],
-                      **without_none({'default-kind': 'queue', **attributes})},
+                      **without_none(attributes)},
             self.connector: connector(self.here, self.gate, **{
                 'address-spaces': AFTNLANDS, 'max-associations': 2, 'max-transfer-retries': 1000,
                 'keep-order': True, 'extensions': 'all'})}}

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What route, people and the searches say about Internet addresses agrees with the running gateway."""
 import contextlib
+import itertools
 import json
 import re
 import shlex
@@ -10,9 +11,11 @@ from commands.terminal import at_terminal
 
 from harness.crossing import SENDER, letter
 from harness.gateway import CONFIGURED, DOMAIN, gateway_dn
+from harness.site import Place
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 JAN = 'Jan van Dijk'
+NUMBERS = itertools.count()  # The gateway would take an identical mail for a retry.
 
 
 def reconfigure(x, *command):
@@ -35,7 +38,7 @@ def smtp_reply(x, recipient, sender=SENDER):
         if code == 250:
             code, text = client.rcpt(recipient)
         if code == 250:
-            code, text = client.data(letter('offer'))
+            code, text = client.data(letter(f'offer {next(NUMBERS)}'))
     return f'{code} {text.decode()}'
 
 
@@ -81,8 +84,6 @@ def test_route_refuses_what_the_gateway_refuses(x):
 
 def test_a_short_address_is_shown_and_understood(x):
     x.mta.ctl('add', 'mailbox', JAN, f'addresses=G=Jan; S=van Dijk; {x.here.space}; O=Test')
-    assert 'sends-as' not in x.mta.ctl('people', JAN)
-    reconfigure(x, 'set', gateway_dn(x.here), 'rewrite-senders=true')
     short = x.mta.ctl('people', JAN)['sends-as']
     assert 'sends-as' not in x.mta.ctl('people', 'ann')
     x.mta.ctl('send', '--from', JAN, '--to', SENDER, '--text', 'hello')
@@ -152,3 +153,48 @@ def test_a_catch_all_does_not_hide_a_block_list(x):
     assert smtp_reply(x, f'nobody@{DOMAIN}', 'dave@example.net').startswith('250')
     hidden = x.mta.ctl('add', 'rule', 'Unknown', 'recipient:unknown', '--reject', '--dry-run')
     assert 'earlier rule Catch-all' in str(hidden)
+
+
+def test_only_an_entry_for_the_gateway_or_an_internet_address_admits_the_internet(x):
+    ours, stone = x.here.space, 'stone@example.net'
+    reconfigure(x, 'add', 'alias', stone, f'S=Stone; O=MailGate; {ours}')
+    x.mta.ctl('add', 'list', 'Friends', '--member', SENDER)
+    admitted = {ours: [], f'O=*; {ours}': [], '*': [], f'O=MailGate; {ours}': [SENDER, stone],
+                'O=MailGate': [SENDER, stone], SENDER: [SENDER], 'DDA:RFC-822=*': [SENDER],
+                'Friends': [SENDER], stone: [stone]}
+    for entry, senders in admitted.items():
+        x.mta.ctl('set', 'ann', f'accept-from={entry}')
+        for sender in SENDER, stone:
+            is_admitted = sender in senders
+            reply = smtp_reply(x, f'ann@{DOMAIN}', sender)
+            assert reply[:9] == ('250 2.0.0' if is_admitted else '550 5.7.1'), (entry, sender)
+            assert bool(route(x, 'ann', '--from', sender)['chosen']) == is_admitted, (entry, sender)
+
+
+def test_our_own_domain_in_accept_from_admits_colleagues_but_not_the_internet(crossing):
+    paris = Place('paris')
+    x = crossing(partners=[paris])
+    colleagues = f'accept-from={x.here.space}'
+    x.mta.ctl('add', 'list', 'Staff', '--member', 'ann', f'addresses={x.here.user("staff")}', colleagues)
+    for restricted in 'ann', 'to paris':
+        x.mta.ctl('set', restricted, colleagues)
+    assert x.codes(letter('offer'), ['ann', 'staff', 'bob']) == ['550 5.7.1', '550 5.7.1', '250 2.0.0']
+    assert smtp_reply(x, f'/S=luc/O=Test/PRMD={paris.prmd}/C={paris.country}/@{DOMAIN}')[:9] == '550 5.7.1'
+    assert x.codes(letter('no sender'), sender='') == ['250 2.0.0']
+
+    for recipient in x.here.user('ann'), x.here.user('staff'), paris.user('luc'):
+        x.mta.send('bob', [recipient], 'genuine')
+    assert ['S=bob' in message['originator'] for message in x.mta.wait_messages('ann', 2)] == [True] * 2
+    assert len(x.mta.queue()) == 1
+
+
+def test_a_gateway_that_shares_its_address_with_users_is_not_named_by_that_address(crossing):
+    x = crossing()
+    shared = f'O=Test; {x.here.space}'
+    x.mta.ctl('set', 'to gate', 'address-spaces+=DDA:RFC-822=*')
+    reconfigure(x, 'set', gateway_dn(x.here), f'or-address={shared}')
+    x.mta.ctl('set', 'ann', f'accept-from={shared}')
+    assert x.codes(letter('refused')) == ['550 5.7.1']
+    assert route(x, 'ann', '--from', 'bob')['chosen']
+    x.mta.ctl('set', 'ann', 'accept-from+=DDA:RFC-822=*')
+    assert x.codes(letter('admitted')) == ['250 2.0.0']

@@ -1,15 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The senders and Message-IDs of Internet mail, as operators see them: rewrite-senders, its warnings, and
-exports. tests/gateway/test_hosted.py has the signatures."""
+"""The senders and Message-IDs of Internet mail, as operators see them: rewriting, aliases and exports.
+tests/gateway/test_hosted.py has the signatures."""
 import email
 import email.policy
+import json
 
 import pytest
 
 from harness import apdu
 from harness.api import Api
 from harness.crossing import SENDER, letter
-from harness.gateway import CONFIGURED, DOMAIN, gateway_dn, gateway_objects
+from harness.gateway import DOMAIN, gateway_dn, gateway_objects
 from harness.p1client import P1Error
 from harness.site import Place, site
 from upgrade.gateway import on_the_wire, transfer
@@ -38,33 +39,28 @@ def warnings_of(mta, *command):
     return [warning['kind'] for warning in answer.get('advisories', [])]
 
 
-def test_only_a_gateway_without_rewriting_warns_of_senders_that_receivers_reject(mta):
-    ours = f'{mta.place.space}; O=Test'
-    rejected = [('set', 'bob', f'deputy={OUTSIDER}'),
-                ('add', 'list', 'Team', '--member', OUTSIDER, '--member', 'kim@example.net'),
-                ('add', 'rule', 'Watch', 'to:ann', '--copy', OUTSIDER),
-                ('add', 'mailbox', 'Jan', f'addresses=G=Jan; S=van Dijk; {ours}')]
-    harmless = [('set', 'bob', 'deputy=ann'), ('set', 'bob', f'deputy={Place("paris").user("luc")}'),
-                ('add', 'mailbox', 'Eve', f'addresses=G=Eve; S=Ford; {ours}')]
-    for command in rejected:
-        assert warnings_of(mta, *command) == ['sender-rejected'], command
-    for command in harmless:
-        assert warnings_of(mta, *command) == [], command
-    fix = 'set', '--class', 'gateway', 'Internet', 'rewrite-senders=true'
-    assert warnings_of(mta, *fix) == []
-    mta.ctl(*fix)
-    for command in rejected:
-        assert warnings_of(mta, *command) == [], command
+@pytest.mark.parametrize('former', [{}, {'rewrite-senders': False}], ids=['unset', 'off'])
+def test_a_gateway_from_an_old_site_file_forwards_mail_from_its_own_domain(crossing, former):
+    x = crossing()
+    gateway = {**x.site['objects'][gateway_dn(x.here)], **former}
+    x.mta.ctl('apply', '-', text_input=json.dumps({'objects': {gateway_dn(x.here): gateway}}).encode())
+    x.gateway.restart()
+    x.mta.ctl('set', 'ann', f'deputy={x.x400("paula")}')
+    assert x.codes(letter('offer')) == ['250 2.0.0']
+    [mail] = x.wait_mails(1)
+    [author] = parsed(mail.data)['From'].addresses
+    assert (author.domain, author.addr_spec) == (DOMAIN, mail.sender)
+    assert parsed(mail.data)['Reply-To'] == SENDER
 
 
-@pytest.mark.parametrize('version, is_refused', [('0.7.0', True), ('0.8.0', False)])
+@pytest.mark.parametrize('version, is_refused', [('0.3.0', True), ('0.4.0', False)])
 def test_a_gateway_of_an_earlier_release_gets_no_settings_that_it_cannot_read(mta, version, is_refused):
     counts = dict.fromkeys(['to-x400', 'from-x400', 'refused', 'returned', 'deferred'], 0)
     running = {'program': 'x400gw', 'version': version, 'mta-name': Place('gate').name, 'started-ms': 1,
                'stopping': False, 'counts': counts}
     Api(mta).call('POST', '/v1/observations',
                   {'gateway': running, 'serial': 1, 'events': [], 'replies': [], 'lost': 0})
-    status, _, error = mta.run('set', gateway_dn(mta.place), 'rewrite-senders=true')
+    status, _, error = mta.run('set', gateway_dn(mta.place), 'drop-labels-up-to=unclassified')
     assert bool(status) == is_refused == (f'runs release {version}' in ' '.join(error.split()))
     mta.ctl('set', gateway_dn(mta.place), 'heading-comments=true')
 
@@ -91,12 +87,8 @@ def test_a_new_gateway_rewrites_and_rules_still_know_the_quoted_address(world, t
     assert not mta.messages('ann')
 
 
-@pytest.mark.parametrize('rewrites', ['true', 'false'])
-def test_the_author_learns_that_the_mail_server_has_refused_forwarded_mail(crossing, rewrites):
+def test_the_author_learns_that_the_mail_server_has_refused_forwarded_mail(crossing):
     x = crossing()
-    configured = len(x.gateway.events(CONFIGURED))
-    x.mta.ctl('set', gateway_dn(x.here), f'rewrite-senders={rewrites}', 'heading-comments=true')
-    x.gateway.wait_event(CONFIGURED, configured + 1)
     x.mta.ctl('set', 'ann', f'deputy={x.x400("unknown")}')
     assert x.codes(letter('offer')) == ['250 2.0.0']
     [bounce] = x.wait_mails(1)

@@ -4,6 +4,7 @@ describes the state."""
 import pytest
 
 from harness.amhs import address, outward
+from harness.api import Api
 from harness.mta import wait_for
 from harness.received import DELIVERED, Received
 from harness.swim import SECOND, inward
@@ -11,6 +12,10 @@ from upgrade import clock, recording, swim_targets
 from upgrade.swim_targets import ADDED_SOURCE, ADDED_TARGET, AT_ADDED, AT_SECOND, INITIAL_SOURCE
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
+# Later releases make no record of a gateway's initial addresses.
+with_initial_addresses = pytest.mark.parametrize(
+    'upgraded', [recording.HERE / name for name in ('0.6.0', '0.7.0', '0.8.0')], indirect=True,
+    ids=lambda path: path.name)
 
 
 @pytest.fixture(params=recording.releases('swim-targets.json'), ids=lambda path: path.name)
@@ -46,6 +51,7 @@ def test_the_durable_subscription_is_resumed(upgraded):
     assert x.broker.topics[ADDED_SOURCE] == {was['subscription']: True}
 
 
+@with_initial_addresses
 def test_only_the_added_addresses_have_a_kind(upgraded):
     """The broker would refuse the initial source as a queue, and discard the mail for the added target if the
     gateway did not ask for a queue."""
@@ -56,6 +62,16 @@ def test_only_the_added_addresses_have_a_kind(upgraded):
     x.mta.wait_idle()
     assert ADDED_TARGET not in x.broker.topics
     assert x.take(queue=ADDED_TARGET)[0].body == 'KEPT'
+
+
+@with_initial_addresses
+def test_the_record_of_initial_addresses_ends_with_default_kind_queue(upgraded):
+    x, _ = upgraded
+    serve_the_second_target(x)
+    assert Api(x.mta).get(f'/v1/objects{x.dn}')['object']['default-kind'] == 'unspecified'
+    x.set(default_kind='queue', topics=[INITIAL_SOURCE, ADDED_SOURCE])
+    x.set(default_kind='unspecified', sources=['later'], topics=None)
+    wait_for(lambda: 'later' in x.broker.topics, 'the broker chooses the kind')
 
 
 def test_the_rounds_of_a_circling_message_are_still_counted(upgraded):

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Queues, topics, redeliveries and rejections with brokers that behave like ActiveMQ."""
 import hashlib
-import json
 import shlex
 import struct
 
@@ -107,7 +106,7 @@ def test_a_broker_that_grants_a_topic_in_place_of_a_queue(swim):
 
 
 def test_addresses_without_a_kind_work_as_before_until_the_fix_is_applied(swim, artemis):
-    x = swim(artemis, sources=[SOURCE, 'met'], default_kind=None)
+    x = swim(artemis, sources=[SOURCE, 'met'], default_kind='unspecified')
     wait_for(lambda: list(artemis.topics['met'].values()) == [False], 'a temporary subscription')
     x.client.send('met', inward('AS BEFORE'))
     assert b'AS BEFORE' in x.tester.wait()[0].content
@@ -121,70 +120,48 @@ def test_addresses_without_a_kind_work_as_before_until_the_fix_is_applied(swim, 
 
 @pytest.mark.parametrize('target, source', [('/exchange/a/b', SOURCE), (FIRST, '/queues/may-be-a-stream')])
 def test_no_command_is_offered_that_could_stop_mail(swim, target, source):
-    x = swim(targets=[f'BA;{target}'], sources=[source], default_kind=None)
+    x = swim(targets=[f'BA;{target}'], sources=[source], default_kind='unspecified')
     [notice] = wait_for(lambda: kind_notices(x), 'the notice')
     assert 'default-kind' not in str(notice.get('offers'))
     assert 'would otherwise refuse these addresses' in notice['text']
 
 
-def test_an_added_address_gets_a_kind_while_the_initial_ones_have_none(swim, artemis):
-    artemis.topics['notam'] = {}
-    x = swim(artemis, sources=[SOURCE, 'met'], default_kind=None)
-    x.set(targets=['BA;frist'], sources=[SOURCE, 'met', 'notam'])
+def test_a_gateway_from_a_site_file_asks_for_queues(swim, artemis):
+    """Otherwise Artemis would create a topic for the unknown target, and discard the mail."""
+    x = swim(artemis, targets=['BA;frist'])
+    assert 'default-kind' not in x.site({})['objects'][x.dn]
     x.tester.file(outward('KEPT'))
     x.mta.wait_idle()
     assert x.take(queue='frist')[0].body == 'KEPT'
-    x.wait_health('source notam', "list it in the gateway's topics")
-
-    x.gateway.kill()
-    wait_for(lambda: not artemis.clients, 'the broker has seen the gateway leave')
-    refusals = len(x.gateway.events(LINK_DOWN))
-    x.gateway.start()
-    assert x.gateway.wait_event(LINK_DOWN, refusals + 1)[-1]['fields']['address'] == 'notam'
-    wait_for(lambda: list(artemis.topics['met'].values()) == [False], 'a temporary subscription')
-    assert not artemis.topics['notam']
-
-    x.set(default_kind='unspecified')
-    wait_for(lambda: artemis.topics['notam'], 'the operator may let the broker choose')
 
 
-def test_an_added_topic_needs_a_subscription_name(swim, classic):
-    x = swim(classic, default_kind=None)
-    x.set(sources=[SOURCE, 'topic://met'])
-    x.wait_health('has a failing source', 'set subscription-name=x400swim-BAAASWIM')
-    x.set(subscription_name='centre')
-    check_subscription_survives(x, 'topic://met')
-
-
-def test_only_a_new_gateway_without_kinds_gets_a_warning(swim, tmp_path):
-    def warns(*command):
-        return 'swim-no-kind' in [harm['kind'] for harm in x.mta.ctl(*command, '--dry-run').get('harms', [])]
-
-    def warns_of_new_gateway(attributes):
-        gateway = {'default-originator': 'BCAASWIM', 'control-position': x.here.user('control'),
-                   'targets': ['*;new'], **attributes}
-        (tmp_path / 'new.yaml').write_text(json.dumps({'objects': {f'{x.dn}b': gateway}}))
-        return warns('apply', tmp_path / 'new.yaml')
-    x = swim(default_kind=None)
-    assert warns_of_new_gateway({})
-    assert not warns_of_new_gateway({'default-kind': 'queue'})
-    assert not warns_of_new_gateway({'topics': ['new']})
-    assert not warns('set', x.dn, 'sources+=new')
+@pytest.mark.parametrize('redelivers', [False, True], ids=['dead-letter queue', 'redelivery'])
+def test_a_refused_message_is_rejected_and_blocks_no_other(swim, redelivers):
+    x = swim()
+    x.broker.redelivers_rejected = redelivers
+    wrong = inward('WRONG', priority=10).encode()
+    x.publish(wrong)
+    x.publish(inward('RIGHT'))
+    assert b'RIGHT' in x.tester.wait()[0].content
+    wait_for(lambda: not x.broker.depths()[SOURCE], 'the gateway has settled all messages')
+    assert x.broker.dead_letters == ([] if redelivers else [wrong])
+    assert x.broker.deliveries[SOURCE] == 2 + redelivers
 
 
 def test_a_gateway_of_release_0_5_gets_no_settings_that_it_cannot_read(swim):
-    x = swim(default_kind=None)
+    x = swim()
     x.gateway.stop()
     counts = dict.fromkeys(['to-x400', 'from-x400', 'refused', 'returned', 'deferred'], 0)
     old = {'program': 'x400swim', 'version': '0.5.0', 'mta-name': x.gate.name, 'started-ms': 1,
            'stopping': False, 'counts': counts}
     Api(x.mta).call('POST', '/v1/observations',
                     {'gateway': old, 'serial': 1, 'events': [], 'replies': [], 'lost': 0})
-    status, _, error = x.mta.run('set', x.dn, 'default-kind=queue')
+    status, _, error = x.mta.run('set', x.dn, 'subscription-name=centre')
     assert status and 'runs release 0.5.0' in ' '.join(error.split())
     x.mta.ctl('set', x.dn, 'max-recipients=9')
     x.gateway.start()
-    wait_for(lambda: x.mta.run('set', x.dn, 'default-kind=queue')[0] == 0, 'the new gateway has reported')
+    wait_for(lambda: x.mta.run('set', x.dn, 'subscription-name=centre')[0] == 0,
+             'the new gateway has reported')
 
 
 def test_a_redelivery_in_another_encoding_is_recognised(swim, classic):

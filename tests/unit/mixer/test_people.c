@@ -33,6 +33,19 @@ static const struct mime_entity *redirected(struct rig *rig)
     return rig_parse(rig, rig->mails->data);
 }
 
+/* An export keeps the author in From, whereas mail that is passed on is from its forwarder. */
+static const struct mime_entity *exported(struct rig *rig)
+{
+    const struct mixer_object object = {&rig->apdus->apdu, rig_source(rig, rig->apdus->content)};
+    struct mixer m = rig->mixer;
+
+    m.is_export = true;
+    buf_free(&rig->data);
+    buf_init(&rig->data, 65536);
+    assert_int_equal(mixer_export(&m, &object, &rig->mail_sink), X4_OK);
+    return rig_parse(rig, slice_str(arena_str(&rig->arena, buf_view(&rig->data))));
+}
+
 static void answers_go_to_reply_to_or_from(void **state)
 {
     static const struct {
@@ -59,7 +72,9 @@ static void answers_go_to_reply_to_or_from(void **state)
         for (size_t k = 0; k < named.count; k++)
             expect_name(rig, BER_ITEM(named, struct ipm_or_descriptor, k)->formal_name,
                         cases[i].answered[k]);
-        expect_field(redirected(rig), "Reply-To", cases[i].reply_to);
+        expect_field(exported(rig), "Reply-To", cases[i].reply_to);
+        assert_string_equal(mime_find_mailbox(redirected(rig), "Reply-To")->address,
+                            cases[i].reply_to ? cases[i].reply_to : JO);
     }
 }
 
@@ -81,10 +96,12 @@ static void from_stays_from(void **state)
         const struct mime_entity *mail;
 
         to_x400(rig, cases[i][0], PRINTF("From: %s\r\n%s", cases[i][1], cases[i][2]));
-        mail = redirected(rig);
+        mail = exported(rig);
         expect_within(slice_str(mime_find_raw(mail, "From")), "jo");
         expect_field(mail, "Reply-To", NULL);
-        assert_string_equal(rig->mails->envelope.reverse_path, cases[i][0]);
+        expect_within(slice_str(mime_find_raw(redirected(rig), "From")), "jo");
+        assert_string_equal(rig->mails->envelope.reverse_path,
+                            *cases[i][0] ? "postmaster@" RIG_DOMAIN : "");
     }
 }
 
@@ -205,11 +222,12 @@ static void the_robot_never_becomes_the_author(void **state)
 
         assert_null(ipm.heading->originator->formal_name);
         expect_free_form(rig, ipm.heading->originator, JOERG);
-        expect_field(mail, "From", JOERG " :;");
-        expect_field(mail, "Sender", ROBOT);
+        expect_field(mail, "Reply-To", JOERG " :;");
+        expect_field(exported(rig), "From", JOERG " :;");
+        expect_field(exported(rig), "Sender", ROBOT);
     }
     to_x400(rig, ROBOT, "From: " JO ", " JOERG "\r\nSender: " ROBOT "\r\n\r\nx");
-    expect_field(redirected(rig), "From", JO ", " JOERG " :;");
+    expect_field(exported(rig), "From", JO ", " JOERG " :;");
 
     o = outgoing_new(rig, NULL);
     o.ipm.originator = &(struct ipm_person){.free_form_name = "Ann"};
@@ -247,7 +265,8 @@ static void a_name_has_substitutes_and_comes_back(void **state)
 
         expect_free_form(rig, ipm.heading->originator, cases[i][1]);
         expect_text(ipm_exact_name(ipm.heading->originator, &from, &rig->arena), cases[i][0]);
-        expect_field(mail, "From", mailbox);
+        expect_field(exported(rig), "From", mailbox);
+        expect_field(mail, "Reply-To", mailbox);
         expect_field(mail, "Cc", mailbox);
     }
 }
@@ -263,7 +282,7 @@ static void a_header_in_doubt_is_told_of(void **state)
         slice_str(mime_find_raw(expect_remark(rig, &ipm, MIXER_REMARK_SUBJECT), "Subject")),
         "=D1=F7=B8=F2");
     ipm = to_x400(rig, JO, "From: " RAW " <" JO ">\r\n\r\nx\r\n");
-    expect_within(slice_str(mime_find_raw(expect_remark(rig, &ipm, MIXER_REMARK_NAME), "From")),
+    expect_within(slice_str(mime_find_raw(expect_remark(rig, &ipm, MIXER_REMARK_NAME), "Reply-To")),
                   "=D1=F7=B8=F2");
     ipm = to_x400(rig, JO, "Subject: " RAW "\r\n\r\nUNB+UNOA:1+A+B+261218:0930+1'UNZ+0+1'\r\n");
     assert_int_equal(ipm.part_count, 1);
@@ -352,7 +371,7 @@ static void what_only_looks_encoded_stays_as_it_is(void **state)
             "From: " HIDDEN " <" JO ">\r\nSubject: " HIDDEN "\r\nMessage-ID: <1@x>\r\n\r\n");
     mail = redirected(rig);
     expect_field(mail, "Subject", "=?utf-8?q?a?=");
-    expect_field(mail, "From", "=?utf-8?q?a?= <" JO ">");
+    expect_field(mail, "Reply-To", "=?utf-8?q?a?= <" JO ">");
 }
 
 /* A mail server would cut the field, and leave the name to pass for the address. */

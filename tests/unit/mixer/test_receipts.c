@@ -241,7 +241,7 @@ static void a_receipt_cannot_borrow_an_internet_address(void **state)
 
     expect_within(leave(rig, rig_message(rig, ANN, KIM, NULL), ipn), "From: Jo Stone <" ANN_MAIL);
     expect_within(leave(rig, rig_message(rig, JO, KIM, NULL), ipn),
-                  "From: Jo Stone <MAILER-DAEMON@");
+                  "From: \"Unverified: Jo Stone (jo.stone at example.org) via ");
 }
 
 int main(void)

@@ -7,6 +7,7 @@
 #include "ipm/convert/convert.h"
 
 #define JO          "jo@example.org"
+#define POSTMASTER  "postmaster@" RIG_DOMAIN
 #define PEOPLE      "From: Jo Stone <" JO ">\r\nTo: Ann Smith <" ANN_MAIL ">\r\n"
 #define PRINTF(...) arena_printf(&rig->arena, __VA_ARGS__)
 
@@ -48,13 +49,21 @@ static void expect_same_label(const struct mime_label *got, const struct mime_la
     }
 }
 
-/* All that was sent is there; how it is encoded is free. */
+/* All that was sent is there; how it is encoded is free. The author of the outermost message moves
+ * to Reply-To. */
 static void expect_same(struct rig *rig, const struct mime_entity *got,
                         const struct mime_entity *sent)
 {
+    const struct mime_mailbox *from = mime_find_mailbox(got, "From");
+    const bool is_from_forwarder = from && strcmp(from->address, POSTMASTER) == 0;
+
+    if (is_from_forwarder)
+        expect_field(got, "Reply-To", mime_find_text(sent, "From"));
     for (size_t i = 0; i < sent->field_count; i++) {
         const struct mime_header_field *f = &sent->fields[i];
 
+        if (is_from_forwarder && mime_name_in(f->name, "from|sender"))
+            continue;
         if (!mime_name_in(f->name, "content-type|content-disposition|content-transfer-encoding"))
             expect_field(got, f->name, f->text);
     }
@@ -529,7 +538,15 @@ static void a_strict_gateway_keeps_the_parameters_of_multiparts(void **state)
                "\r\n--r--\r\n--b--\r\n");
 }
 
-static void only_mail_that_came_in_leaves_with_its_internet_author(void **state)
+static void expect_author(const struct mime_entity *mail, const char *shown)
+{
+    const struct mime_mailbox *from = mime_find_mailbox(mail, "From");
+
+    assert_string_equal(from->address, POSTMASTER);
+    assert_true(slice_has_prefix(slice_str(from->name), shown));
+}
+
+static void only_mail_that_came_in_leaves_with_a_verified_author(void **state)
 {
     struct rig *rig = *state;
     struct outgoing o = outgoing_new(rig, rig_message(rig, OUTSIDE("jo"), OUTSIDE("kim"), NULL));
@@ -537,14 +554,14 @@ static void only_mail_that_came_in_leaves_with_its_internet_author(void **state)
 
     to_x400(rig, "From: author@example.org\r\nTo: boss@example.org\r\n\r\nx");
     o.ipm.originator = NULL;
-    expect_field(outgoing_send(&o), "From", "MAILER-DAEMON@" RIG_DOMAIN);
+    expect_author(outgoing_send(&o), "jo at example.org");
     o.ipm.originator = &author;
-    expect_field(outgoing_send(&o), "From", "MAILER-DAEMON@" RIG_DOMAIN);
+    expect_author(outgoing_send(&o), "Unverified: author at example.org");
     expect_field(outgoing_send(&o), "Reply-To", "author@example.org");
     o.envelope->identifier = rig->apdus->apdu.message.envelope.identifier;
-    expect_field(outgoing_send(&o), "From", "author@example.org");
+    expect_author(outgoing_send(&o), "author at example.org");
     author.address = OUTSIDE("boss");
-    expect_field(outgoing_send(&o), "From", JO);
+    expect_author(outgoing_send(&o), "Unverified: boss at example.org");
 }
 
 static void a_reply_that_names_only_its_parent_gets_the_thread(void **state)
@@ -588,7 +605,7 @@ int main(void)
         RIG_TEST(replies_stay_one_thread_with_identifiers_of_any_length),
         RIG_TEST(display_names_come_back_whole),
         RIG_TEST(a_strict_gateway_keeps_the_parameters_of_multiparts),
-        RIG_TEST(only_mail_that_came_in_leaves_with_its_internet_author),
+        RIG_TEST(only_mail_that_came_in_leaves_with_a_verified_author),
         RIG_TEST(a_reply_that_names_only_its_parent_gets_the_thread),
     };
 

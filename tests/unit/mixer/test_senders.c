@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What receivers on the Internet check: From and the reverse path with rewrite-senders, and that
- * different messages have different Message-IDs. */
+/* What receivers on the Internet check: From and the reverse path, and that different
+ * messages have different Message-IDs. */
 #include "outgoing.h"
 
 #include "internet/mixer/addresses.h"
@@ -20,11 +20,10 @@
 #define TIME        SLICE_LIT("261218093000+0100")
 #define PRINTF(...) arena_printf(&rig->arena, __VA_ARGS__)
 
-static struct rig *rewriting(void **state)
+static struct rig *unverified(void **state)
 {
     struct rig *rig = *state;
 
-    rig->settings.rewrites_senders = true;
     rig->mixer.is_sender_trusted = false;
     return rig;
 }
@@ -118,7 +117,7 @@ static void the_forwarder_sends_and_the_author_is_answered(void **state)
         {"From: Jörg <jörg@example.org>", "Jörg <jörg at example.org>",
          "Jörg <jörg@example.org> :;"},
     };
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
 
     for (size_t i = 0; i < COUNT(cases); i++) {
         const struct mime_entity *mail = leave(forwarded(rig, JO, cases[i].fields));
@@ -127,14 +126,11 @@ static void the_forwarder_sends_and_the_author_is_answered(void **state)
         expect_field(mail, "Reply-To", cases[i].reply_to);
         assert_string_equal(rig->mails->envelope.reverse_path, ANN_MAIL);
     }
-    rig->settings.rewrites_senders = false;
-    expect_from(leave(forwarded(rig, JO, "From: " JO)), NULL, JO);
-    assert_string_equal(rig->mails->envelope.reverse_path, JO);
 }
 
 static void the_forwarder_is_a_list_a_mailbox_or_the_postmaster(void **state)
 {
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     struct passed_on p = forwarded(rig, JO, "From: " JO), unknown[3];
 
     expand(&p, TEAM);
@@ -160,7 +156,7 @@ static void the_forwarder_is_a_list_a_mailbox_or_the_postmaster(void **state)
 
 static void an_outsider_does_not_become_a_local_author(void **state)
 {
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     const struct mime_entity *mail = leave(forwarded(rig, TEAM_MAIL, "From: Boss <" TEAM_MAIL ">"));
     struct passed_on p;
 
@@ -185,7 +181,7 @@ static void an_outsider_does_not_become_a_local_author(void **state)
 
 static void a_partner_does_not_become_a_local_author(void **state)
 {
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     struct outgoing o = outgoing_new(rig, rig_message(rig, HANS, OUTSIDE("jo"), NULL));
     const struct mime_entity *mail;
 
@@ -198,28 +194,23 @@ static void a_partner_does_not_become_a_local_author(void **state)
     o.ipm.originator = &(struct ipm_person){.address = HANS};
     mail = outgoing_send(&o);
     expect_from(mail, "Hans", rig->mails->envelope.reverse_path);
-    rig->settings.rewrites_senders = false;
-    expect_field(outgoing_send(&o), "From", TEAM_MAIL);
 
-    rig->settings.rewrites_senders = true;
     o.envelope->originator = *rig_name(rig, ANN);
     expect_field(outgoing_send(&o), "From", TEAM_MAIL);
 }
 
 static void an_outsider_does_not_resend_as_a_local_user(void **state)
 {
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     const struct passed_on p = forwarded(rig, JO, "From: " JO "\r\nResent-From: " TEAM_MAIL);
 
     expect_field(leave(p), "Resent-From", NULL);
-    rig->settings.rewrites_senders = false;
-    expect_field(leave(p), "Resent-From", TEAM_MAIL);
 }
 
 static void a_display_name_cannot_add_a_field(void **state)
 {
     const struct mime_entity *mail =
-        leave(forwarded(rewriting(state), JO,
+        leave(forwarded(unverified(state), JO,
                         "From: =?utf-8?q?A=0D=0ABcc=3A_x=E2=80=AE=22_=3Cb=40c=3E?= <" JO ">"));
 
     expect_field(mail, "Bcc", NULL);
@@ -244,7 +235,7 @@ static const struct mime_entity *forwarded_receipt(struct rig *rig, const char *
 
 static void a_forwarded_receipt_is_from_the_forwarder_too(void **state)
 {
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     const struct mime_entity *mail = forwarded_receipt(rig, "\"" TEAM_MAIL "\" <" JO ">");
 
     expect_from(mail, "Unverified: Team at works.acme.example.com (jo at example.org)" VIA_ANN,
@@ -261,7 +252,7 @@ static void a_forwarded_receipt_is_from_the_forwarder_too(void **state)
 /* Receivers cannot apply DMARC to a From with several addresses, and may reject it. */
 static void several_authors_become_one_from(void **state)
 {
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     struct outgoing o = outgoing_new(rig, NULL);
     const struct ipm_person authors[] = {
         {.free_form_name = "Board"}, {.address = JAN}, {.address = TEAM}};
@@ -277,13 +268,11 @@ static void several_authors_become_one_from(void **state)
     expect_field(mail, "Reply-To", PRINTF("%s, " TEAM_MAIL, from->mailboxes->address));
     o.ipm.reply_to = (struct ipm_people){&authors[2], 1};
     expect_field(outgoing_send(&o), "Reply-To", TEAM_MAIL);
-    rig->settings.rewrites_senders = false;
-    expect_field(outgoing_send(&o), "From", JAN_QUOTED ", " TEAM_MAIL);
 }
 
 static void an_alias_is_replaced_only_for_an_outsider(void **state)
 {
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     struct outgoing o = outgoing_new(rig, NULL);
 
     rig_set_alias(rig, JO, "S=Jo; " RIG_GATEWAY);
@@ -300,7 +289,7 @@ static void a_forwarded_bounce_cannot_bounce(void **state)
         {"MAILER-DAEMON@example.org", "From: " JO},
         {JO, "From: " JO "\r\nAuto-Submitted: auto-replied"},
     };
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
 
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct passed_on p = forwarded(rig, cases[i][0], cases[i][1]);
@@ -322,7 +311,7 @@ static void a_bounce_reaches_the_author_or_the_postmaster(void **state)
         "Content-Type: message/delivery-status\r\n\r\nReporting-MTA: dns; example.org\r\n\r\n"
         "Final-Recipient: rfc822; kim@example.org\r\nAction: failed\r\nStatus: 5.1.1\r\n\r\n--b\r\n"
         "Content-Type: text/rfc822-headers\r\n\r\nMessage-ID: <1@example.org>\r\n\r\n--b--\r\n";
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     const struct smtp_envelope *to_ann = rig_envelope(rig, "", ANN_MAIL, NULL);
     const struct mts_recipient *recipient;
 
@@ -342,7 +331,7 @@ static void a_bounce_reaches_the_author_or_the_postmaster(void **state)
 
 static void an_unreadable_bounce_is_not_sent_to_the_whole_list(void **state)
 {
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     struct passed_on p = arrive(rig, JO, "From: " JO "\r\nMessage-ID: <1@example.org>");
     const struct mts_recipient *recipient;
 
@@ -361,7 +350,7 @@ static void an_unreadable_bounce_is_not_sent_to_the_whole_list(void **state)
 static void a_name_with_a_space_gets_a_short_address(void **state)
 {
     static const char *const cases[][2] = {{JAN, "Jan van Dijk"}, {HANS, "Hans"}};
-    struct rig *rig = rewriting(state);
+    struct rig *rig = unverified(state);
     struct address_result mapped;
 
     for (size_t i = 0; i < COUNT(cases); i++) {
@@ -382,7 +371,7 @@ static void a_name_with_a_space_gets_a_short_address(void **state)
     }
     assert_int_equal(mixer_address_to_x400(&rig->mixer, JAN_QUOTED, ADDRESS_RECIPIENT, &mapped), 0);
     expect_name(rig, &mapped.x400, JAN);
-    rig->settings.rewrites_senders = false;
+    rig->mixer.is_export = true;
     assert_int_equal(mixer_address_to_internet(&rig->mixer, &rig_name(rig, JAN)->address,
                                                ADDRESS_ORIGINATOR, &mapped),
                      X4_OK);

@@ -109,7 +109,7 @@ static void a_detour_through_the_mail_server_proves_no_name(void **state)
 
     expect_name(rig, after_detour(rig, apdu, content), ANN);
     expect_claim(rig, after_detour(rig, rig_message(rig, ANN_CLAIMED, JO, NULL), content),
-                 ANN_MAIL);
+                 "postmaster@" RIG_DOMAIN);
     rig->settings.own.gdi.prmd = or_domain_name_make(SLICE_LIT("Other"));
     expect_claim(rig, after_detour(rig, apdu, content), ANN_MAIL);
 }

@@ -43,6 +43,9 @@ static json_t *object_json(const struct site_export *e, const struct conf_object
 
     if (e->class_ && !e->effective)
         json_object_del(json, "connector");
+    /* Needed beside 0.8: its x400gw would stop rewriting senders without this attribute. */
+    if (e->class_ && !e->effective && object->class_->id == CONF_GATEWAY)
+        json_object_set_new(json, "rewrite-senders", json_true());
     return json;
 }
 

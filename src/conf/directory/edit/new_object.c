@@ -237,9 +237,6 @@ static void complete_gateway(struct addition *a, const json_t *connector)
     if (postmaster && !json_object_get(a->attributes, "postmaster"))
         json_object_set_new(a->attributes, "postmaster",
                             json_string(conf_recipient_address(postmaster)));
-    /* The default is false only so that the addresses of existing gateways do not change. */
-    if (!json_object_get(a->attributes, "rewrite-senders"))
-        json_object_set_new(a->attributes, "rewrite-senders", json_true());
     if (!is_given(a, "domain") || !is_given(a, "or-address"))
         return; /* The gateway itself is refused for that. */
     snprintf(dn, sizeof(dn), "%s/cn=Mappings/cn=%s", a->spot.dn, conf_dn_leaf(a->naming.site->dn));

@@ -112,7 +112,7 @@ int conf_gateway_explain(const struct directory *directory, const struct conf_ob
     int error;
 
     t.mapper.memory = &memory;
-    t.mapper.avoids_quotes = conf_bool(gateway, "rewrite-senders");
+    t.mapper.avoids_quotes = true;
     arena_init(&t.arena, LIMIT_ENVELOPE_ARENA);
     error = conf_typed_kind(address) == CONF_TYPED_NAME && *address && strcmp(address, "<>") != 0
                 ? conf_meant_name(directory, (struct conf_typed){address, ADDRESS_HEADING},

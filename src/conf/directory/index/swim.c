@@ -37,16 +37,6 @@ const char *conf_swim_target(const struct conf_object *gateway, const char *lett
     return best ? conf_swim_target_address(best) : NULL;
 }
 
-const char *conf_swim_address(const struct conf_object *gateway, size_t index)
-{
-    const size_t targets = conf_count(gateway, "targets");
-
-    if (index < targets)
-        return conf_swim_target_address(conf_item(gateway, "targets", index));
-    index -= targets;
-    return index < conf_count(gateway, "sources") ? conf_item(gateway, "sources", index) : NULL;
-}
-
 /* ActiveMQ Classic and Solace mark topics in this way. Solace ignores case. */
 enum conf_swim_kind conf_swim_implied_kind(const char *address)
 {

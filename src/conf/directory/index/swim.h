@@ -15,10 +15,7 @@ const char *conf_swim_target(const struct conf_object *gateway, const char *lett
 const char *conf_swim_target_address(const char *row);
 /* Returns the AFTN address prefix of a row, which may be "*". */
 struct slice conf_swim_target_prefix(const char *row);
-/* Returns the AMQP address of each target, then of each source, and then NULL. */
-const char *conf_swim_address(const struct conf_object *gateway, size_t index);
 
-/* Addresses that were configured with release 0.5 have no kind. */
 enum conf_swim_kind { CONF_SWIM_UNSPECIFIED, CONF_SWIM_QUEUE, CONF_SWIM_TOPIC };
 
 /* Returns the kind of a target's or source's AMQP address. */

@@ -42,7 +42,6 @@ int mixer_settings_make(struct directory *directory, const struct conf_object *g
         .relayed_as_ipm = is(gateway, "relayed-as", "message"),
         .authentication_host = conf_str(gateway, "authentication-host"),
         .label_limit = conf_enum(gateway, "drop-labels-up-to"),
-        .rewrites_senders = conf_bool(gateway, "rewrite-senders"),
         .all_x400_headers = is(gateway, "x400-headers", "all"),
         .heading_comments = conf_bool(gateway, "heading-comments"),
         .fallback_charset = conf_enum_name(gateway, "fallback-charset"),

@@ -66,7 +66,7 @@ static const char *put_from(struct notice_writer *w, const struct mdn *mdn)
     if (!may_be_from(w, mdn, from.formal_name)) {
         if (mdn->envelope && may_be_from(w, mdn, &mdn->envelope->originator))
             fallback = mdn->envelope->originator;
-        else if (mdn->envelope && w->m->settings->rewrites_senders)
+        else if (mdn->envelope && !w->m->is_export)
             return put_forwarder(w, mdn->envelope, from);
         from.formal_name = &fallback;
     }

@@ -311,7 +311,7 @@ int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelop
     int error = mixer_address_to_internet(m, &name->address, ADDRESS_ORIGINATOR, &author);
     bool is_claim = author.rule == ADDRESS_BY_DDA;
 
-    if (!error && !is_claim && m->settings->rewrites_senders)
+    if (!error && !is_claim)
         error = check_claim(m, envelope, name, &is_claim);
     *genuine = !error && (!is_claim || m->is_export);
     if (!error && !*genuine)

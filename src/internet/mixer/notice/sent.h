@@ -32,9 +32,8 @@ int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
 /* Sets *genuine if this name may be used in the From field. Any X.400 user can put an Internet
  * address into a domain-defined attribute, and the mail server would then sign the message for that
  * address. Such a name is therefore accepted only if the message entered X.400 as Internet mail
- * from that author, or comes from a trusted gateway. With rewrite-senders, the same applies to one
- * of our own users in a message from another domain. An export is not signed, so it keeps any name.
- */
+ * from that author, or comes from a trusted gateway. The same applies to one of our own users in a
+ * message from another domain. An export is not signed, so it keeps any name. */
 int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelope,
                        const struct or_name *name, bool *genuine);
 

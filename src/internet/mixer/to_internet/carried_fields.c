@@ -186,7 +186,7 @@ static bool is_unverified_resent(const struct draft *d, const char *name)
 {
     const bool outermost = d->envelope && !d->depth;
 
-    return outermost && d->m->settings->rewrites_senders && mime_name_in(name, "resent-*");
+    return outermost && !d->m->is_export && mime_name_in(name, "resent-*");
 }
 
 void carried_put_message_fields(struct draft *d, const struct carried *fields)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Chooses the sender of mail whose author is on the Internet, if the gateway has rewrite-senders.
+/* Chooses the sender of mail whose author is on the Internet.
  * The conversion breaks the author's DKIM signature, and the author's SPF record does not list our
  * host, so receivers that enforce DMARC would reject the author's address. As mailing lists do, the
  * gateway sends such mail from the "forwarder": the list or mailbox that has passed it on.
@@ -28,7 +28,7 @@ int mixer_check_foreign(const struct mixer *m, const struct mts_envelope *envelo
     int error;
 
     *is_foreign = false;
-    if (!m->settings->rewrites_senders)
+    if (m->is_export)
         return X4_OK;
     error = mixer_address_to_internet(m, &name->address, ADDRESS_ORIGINATOR, &mapped);
     if (error || mapped.refusal)
@@ -219,8 +219,7 @@ bool draft_add_short_sender(struct draft *d, const struct or_name *sender)
     struct address_result mapped;
     struct buf name;
 
-    if (!d->m->settings->rewrites_senders || !map_sender(d, sender, &mapped) ||
-        mapped.rule != ADDRESS_BY_SHORT)
+    if (d->m->is_export || !map_sender(d, sender, &mapped) || mapped.rule != ADDRESS_BY_SHORT)
         return false;
     buf_init(&name, LIMIT_MIME_HEADER);
     add_name_of(d, sender, &name);

@@ -25,7 +25,7 @@ int mixer_check_envelope(const struct mixer *m, const struct mts_envelope *envel
 int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
                     const struct ber_list *extensions, struct buf *header);
 
-/* Sets *is_foreign if rewrite-senders forbids sending a message from this name (forwarder.c). */
+/* Sets *is_foreign if the site cannot sign a message from this name (forwarder.c). */
 int mixer_check_foreign(const struct mixer *m, const struct mts_envelope *envelope,
                         const struct or_name *name, bool *is_foreign);
 

@@ -311,7 +311,7 @@ static const struct ipm_or_descriptor *foreign_author(struct draft *d, const str
 static const struct ipm_or_descriptor *replaced_author(struct draft *d, const struct ipm_heading *h,
                                                        const struct ipm_or_descriptor *unverified)
 {
-    if (!d->m->settings->rewrites_senders)
+    if (d->m->is_export)
         return NULL;
     if (unverified)
         return draft_is_foreign(d, &d->envelope->originator) ? unverified : NULL;
@@ -384,7 +384,7 @@ static void put_origin(struct draft *d, const struct draft_message *message, boo
             add_person(d, &nobody, submitter);
         draft_built(d, "From");
     } else {
-        if (outermost && d->m->settings->rewrites_senders)
+        if (outermost && !d->m->is_export)
             keep_one_author(d, &heading);
         put_senders(d, message, &heading, submitter);
     }

@@ -5,7 +5,7 @@
 #include "management/common/context.h"
 #include "mta/queue/lanes.h"
 
-/* With default-kind, the gateway refuses some of RabbitMQ's addresses, which all begin with a
+/* With default-kind=queue, the gateway refuses some of RabbitMQ's addresses, which all begin with a
  * slash. The address of a source does not show whether it is a queue or a stream. */
 static bool may_be_refused_as_queue(const struct conf_object *gateway)
 {
@@ -32,7 +32,7 @@ bool swim_lacks_address_kinds(const struct subject *s, struct finding *f)
 
     if (!gateway || gateway->class_->id != CONF_SWIM_GATEWAY || gateway_is_disabled(s, s->gateway))
         return false;
-    if (conf_is_set(gateway, "default-kind"))
+    if (conf_enum(gateway, "default-kind") != CONF_SWIM_UNSPECIFIED)
         return false;
     if (!conf_is_set(gateway, "subscription-name"))
         subscription =

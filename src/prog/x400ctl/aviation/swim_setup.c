@@ -121,11 +121,11 @@ static int take_list(struct ctl *ctl, const char *option, json_t *addresses)
 }
 
 /* The subscriptions' name is stored, so that it survives a change of the originator. */
-static int take_kinds(struct ctl *ctl, json_t *attributes)
+static int take_topics(struct ctl *ctl, json_t *attributes)
 {
     json_t *topics = keep(ctl, json_array());
-    json_t *defaults = keep(ctl, json_pack("{s:s, s:s+}", "default-kind", "queue",
-                                           "subscription-name", "x400swim-", ctl->args.word[0]));
+    json_t *defaults =
+        keep(ctl, json_pack("{s:s+}", "subscription-name", "x400swim-", ctl->args.word[0]));
 
     if (json_object_get(attributes, "topics"))
         return complain(EXIT_USAGE, "specify topics with --topic");
@@ -151,7 +151,7 @@ static int take_addresses(struct ctl *ctl, json_t *attributes)
         json_object_set(attributes, "targets", targets);
     if (json_array_size(sources))
         json_object_set(attributes, "sources", sources);
-    return take_kinds(ctl, attributes);
+    return take_topics(ctl, attributes);
 }
 
 static int take_password(const struct gateway_plan *p)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Stores a gateway's initial addresses as keys without values (initial_addresses.h). */
+/* Reads a gateway's initial addresses, which are keys without values (initial_addresses.h). */
 #include "prog/x400swim/broker/initial_addresses.h"
 
 #include "base/units.h"
@@ -21,18 +21,10 @@ static int find(struct state *state, const char *key)
     return error;
 }
 
-void initial_addresses_record(struct state *state, const struct conf_object *gateway)
+void initial_addresses_retire(struct state *state, const struct conf_object *gateway)
 {
-    const char *address;
-
-    if (conf_is_set(gateway, "default-kind") || find(state, marker) != X4_ENOTFOUND)
-        return;
-    state_begin(state);
-    state_put(state, &table, slice_str(marker), SLICE_NONE);
-    for (size_t i = 0; (address = conf_swim_address(gateway, i)); i++)
-        state_put(state, &table, slice_str(address), SLICE_NONE);
-    if (state_end(state, X4_OK) == X4_OK)
-        state_flush(state);
+    if (conf_enum(gateway, "default-kind") == CONF_SWIM_QUEUE && find(state, marker) == X4_OK)
+        state_delete(state, &table, slice_str(marker));
 }
 
 int initial_addresses_compare(struct state *state, const char *address, bool *is_added)

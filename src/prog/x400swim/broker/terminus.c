@@ -40,7 +40,7 @@ static int read_object(struct terminus *t, const struct conf_object *gateway, st
     if (!is_configured(t, gateway))
         return why_set(why, X4_ENOTFOUND, "it is no longer in use");
     t->kind = conf_swim_kind(gateway, t->address);
-    if (t->kind == CONF_SWIM_UNSPECIFIED && t->is_added && !conf_is_set(gateway, "default-kind"))
+    if (t->kind == CONF_SWIM_UNSPECIFIED && t->is_added)
         t->kind = conf_swim_implied_kind(t->address);
     t->subscription[0] = '\0';
     if (t->kind != CONF_SWIM_TOPIC || t->role == BROKER_SENDER)
