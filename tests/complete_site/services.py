@@ -120,7 +120,7 @@ def add_ldap_sync(site):
 def add_rules_and_quota(site):
     """All mail is tested against the rules, and the supervisor gets a copy of the tower's mail."""
     host = site.main_host
-    host.shell(guide.block('rules', 'Blocking a sender', {' include-distress=true': ''}))
+    host.shell(guide.block('rules', 'Blocking a sender'))
     host.shell(guide.block('rules', "Copying a station's traffic", {'EGLLZTZX': 'IUTAZTZX'}))
     host.shell('x400ctl set --class server IUT-REGION default-size-quota=2G')
 

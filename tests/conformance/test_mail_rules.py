@@ -36,6 +36,10 @@ def start(bed, *rules, members=('ann', 'bob'), **mailboxes):
     return bed.start(objects, users={'ann', 'bob', 'desk', *mailboxes})
 
 
+def add_air_traffic(bed):
+    bed.iut.ctl('set', 'to amhsland-3', 'address-spaces+=C=XX; A=ICAO')
+
+
 def counts(bed):
     return tuple(len(bed.iut.messages(name)) for name in ('ann', 'bob', 'desk'))
 
@@ -264,6 +268,7 @@ def test_a_copy_that_comes_back_is_not_copied_again(bed):
 def test_distress_is_stopped_only_by_a_rule_that_says_so(bed):
     one, _, _ = start(bed, ('to:ann', 'copy', 'desk'), ('to:ann', 'reject'), ('to:ann', 'hold'),
                       ('to:ann', 'redirect', 'bob'))
+    add_air_traffic(bed)
     mayday = ipm(amhs.basic_part(Message('MAYDAY', 'SS')))
     one.send([bed.user('team')], URGENT, content=mayday)
     assert (results(bed), counts(bed)) == ([], (1, 1, 1))
@@ -272,6 +277,21 @@ def test_distress_is_stopped_only_by_a_rule_that_says_so(bed):
     one.send([bed.user('ann')], URGENT, content=mayday)
     bed.iut.ctl('queue', 'release', held(bed, 'r3'))
     assert (results(bed), counts(bed), matches(bed)) == ([], (2, 1, 2), [2, 0, 1, 0])
+
+
+def test_distress_is_exempt_only_on_a_site_with_air_traffic(bed):
+    one, _, _ = start(bed, ('to:ann', 'reject'))
+    ann, bob = bed.user('ann'), bed.user('bob')
+    bed.iut.ctl('set', bed.here.server, 'default-size-quota=1')
+    one.send([bob], content=ipm(tlv(0xae, bytes(1 << 20))))
+
+    def refusals():
+        one.send([ann, bob], URGENT, content=ipm(amhs.basic_part(Message('MAYDAY', 'SS'))))
+        routes = [Api(bed.iut).get('/v1/route', address=to, **{'ats-priority': 'SS'}) for to in (ann, bob)]
+        return [to for to, _ in results(bed)], [route.get('obstacle') for route in routes]
+    assert refusals() == ([ann, bob], ['restricted', 'full'])
+    add_air_traffic(bed)
+    assert refusals() == ([], [None, None])
 
 
 def test_catch_all_takes_looping_mail_only_from_permitted_originators(bed):
@@ -367,6 +387,7 @@ def test_rules_apply_to_submissions_of_user_agents(office, protocol):
 def test_the_default_quota_does_not_stop_distress(bed, way):
     one, _, _ = start(bed, ('to:ann', 'copy', 'desk'), ('to:bob', 'redirect', 'desk'))
     to = bed.user({'copy': 'ann', 'redirect': 'bob', 'default recipient': 'nobody'}[way])
+    add_air_traffic(bed)
     bed.iut.ctl('set', 'r2', 'include-distress=true')
     bed.iut.ctl('set', bed.here.server, 'default-size-quota=1',
                 'default-recipients=' + json.dumps([{'space': bed.here.space, 'to': 'desk'}]))

@@ -43,9 +43,10 @@
           "accept-from",                                                                           \
           .label = "Outbound: never from", .example = "C=GB; P=ACME; O=Sales"),                    \
         A("originators", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                     \
-          "Sender addresses that the remote MTA may use in inbound mail. If empty, all are "       \
-          "accepted, but x400d logs a warning when the remote MTA uses a local user's or another " \
-          "partner's address. Such mail fails every accept-from restriction",                      \
+          "Sender addresses that the remote MTA may use in inbound mail. If empty, mail in the "   \
+          "name of a local mailbox or list is quarantined unless it was sent from here. Mail "     \
+          "with another partner's address is accepted with a warning, but fails every "            \
+          "accept-from restriction",                                                               \
           .label = "Inbound: only from", .example = "C=FR; A= ; P=BISTRO")
 
 /* The MTA reads these attributes of every connector, whatever its kind. The class of X.400

@@ -19,7 +19,8 @@ static const struct conf_attribute rule_attributes[] = {
       "Rules are tested in ascending order of position, and then by name; x400ctl add and the web "
       "console put a new rule last"),
     A("include-distress", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Also reject, hold or redirect distress messages (SS) and their acknowledgements",
+      "Also reject, hold or redirect distress messages (SS) and their acknowledgements, which are "
+      "otherwise exempt on a site with air traffic",
       .label = "Include distress messages"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "Apply this rule to mail"),
     NOTE,

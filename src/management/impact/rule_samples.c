@@ -434,6 +434,20 @@ static void add_made_up(struct rule_trial *t)
     add(t, &t->recipients, party);
 }
 
+/* Mail in the name of a local mailbox or list reaches the rules only from our own gateways, or from
+ * a connector whose originators allow the sender. */
+static bool may_send_as(struct rule_trial *t, const char *source, const struct rule_party *sender)
+{
+    const struct directory *directory = t->impact->after->directory;
+    const struct conf_object *connector = directory_find(directory, source);
+
+    if (!sender->object || !connector)
+        return true;
+    if (conf_count(connector, "originators"))
+        return !refuses_originator(t->impact, connector, &sender->address);
+    return conf_gateway_behind(directory, connector) != NULL;
+}
+
 /* A rule against spoofing names a sender together with a connector that the sender does not use. */
 static void add_unlikely_source(struct rule_trial *t)
 {
@@ -446,13 +460,16 @@ static void add_unlikely_source(struct rule_trial *t)
             return;
     }
     for (const struct rule_party *p = t->senders.first; p; p = p->next) {
-        if (!connector && p->source && selects(t, t->rule, 1u << CONF_RULE_CONNECTOR, p))
-            connector = p;
         if (!sender &&
             selects(t, t->rule, 1u << CONF_RULE_FROM | 1u << CONF_RULE_FROM_MEMBER_OF, p))
             sender = p;
     }
-    if (!sender || !connector)
+    for (const struct rule_party *p = t->senders.first; sender && p; p = p->next) {
+        if (!connector && p->source && selects(t, t->rule, 1u << CONF_RULE_CONNECTOR, p) &&
+            may_send_as(t, p->source, sender))
+            connector = p;
+    }
+    if (!connector)
         return;
     party = (struct rule_party){.kind = PARTY_ADDRESS,
                                 .address = sender->address,

@@ -234,6 +234,7 @@ def test_internet_mail(crossing):
 
 def test_internet_mail_cannot_claim_distress(crossing):
     x = crossing()
+    x.mta.ctl('set', 'to gate', 'address-spaces+=C=XX; A=ICAO')
     x.mta.ctl('add', 'rule', 'Inspect', 'to:ann', '--hold')
     assert x.codes(letter('help', b'PRI: SS\r\nhello\r\n')) == ['250 2.0.0']
     assert ([item['state'] for item in x.mta.queue()], x.mta.messages('ann')) == (['held'], [])

@@ -81,8 +81,8 @@ declare namespace Api {
     /** Only if a connector is chosen: false if it is paused, closed or failing. */
     sending?: boolean;
     /**
-     * True if the originator is not among the `originators` of the connector `source`. The message
-     * would then be rejected before it is routed.
+     * True if the connector `source` may not use the originator: it is a local address, or it is
+     * not among the connector's `originators`. The message would then not be routed.
      */
     'originator-refused'?: boolean;
     /** True if the mail comes from the Internet, and x400gw would refuse it before routing. */
