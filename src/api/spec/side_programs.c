@@ -42,6 +42,7 @@ const struct side_program side_programs[] = {
                          {"GET", "/v1/route"},
                          {"GET", "/v1/aftn/editions"},
                          {"GET", "/v1/aftn/rows"},
+                         {"GET", "/v1/aftn/last-relayed"},
                          {"POST", "/v1/aftn/poll"},
                          {"POST", "/v1/aftn/recall"}),
         .state = "/var/lib/x400aftn", .state_key = "state", .has_database = true},

@@ -362,7 +362,7 @@ void aftn_count(struct aftn_procedure *p, const struct aftn_arrival *a, struct a
         r->doubt = "This sequence number is lower than expected. Ask the centre whether it has "
                    "reset its numbers. If not, hundreds of messages are missing.";
     follow_step_back(p, a, order);
-    p->doubts.is_interrupted = p->doubts.is_last_asked = false;
+    p->doubts.is_interrupted = p->doubts.is_last_asked = p->is_last_unseen = false;
     use(&p->in, id, a->now_ms);
 }
 
@@ -405,4 +405,44 @@ bool aftn_is_current(const struct aftn_procedure *p, struct aftn_id id, int64_t 
 
     return day >= p->out.day ||
            (day == p->out.day - 1 && place_of(id.number, id) >= place_of(p->out.next, id));
+}
+
+/* ---- numbers from other sources -------------------------------------------------------------- */
+
+static bool is_after_last(const struct aftn_procedure *p, struct aftn_id id, int64_t received_ms)
+{
+    if (received_ms / SECOND_MS != p->in.last_ms / SECOND_MS)
+        return received_ms > p->in.last_ms;
+    return aftn_order_of(id, aftn_number_after(p->in.last, id.digits)) != AFTN_TOO_LOW;
+}
+
+void aftn_procedure_catch_up(struct aftn_procedure *p, unsigned number, int64_t received_ms)
+{
+    const struct aftn_id id = aftn_procedure_id_in(p, number);
+    /* Just after midnight, a high number still belongs to yesterday's series. */
+    const int64_t day = (received_ms - (place_of(number, id) > EARLY ? MIDNIGHT_MS : 0)) / DAY_MS;
+
+    if (!is_after_last(p, id, received_ms))
+        return;
+    use(&p->in, id, received_ms);
+    if (day > p->in.day)
+        p->in.day = day;
+    p->doubts =
+        (struct aftn_doubts){.is_interrupted = true, .unchecked_day = p->doubts.unchecked_day};
+    p->is_last_unseen = true;
+}
+
+struct aftn_service aftn_procedure_skipped(const struct aftn_procedure *p, unsigned next,
+                                           int64_t now_ms)
+{
+    const struct aftn_id id = aftn_procedure_id_in(p, next);
+    const bool has_restarted = (now_ms - MIDNIGHT_MS) / DAY_MS > p->in.day;
+    const unsigned first = has_restarted ? 1 : p->in.next;
+    const bool is_ahead = has_restarted ? next != first : aftn_order_of(id, first) == AFTN_TOO_HIGH;
+    const unsigned last = number_before(next, id.digits);
+
+    if (!is_ahead)
+        return (struct aftn_service){AFTN_NO_SERVICE};
+    return (struct aftn_service){AFTN_SVC_MISSING, aftn_procedure_id_in(p, first),
+                                 .second = aftn_procedure_id_in(p, last)};
 }

@@ -178,6 +178,14 @@ static bool is_repetition(const struct aftn_procedure *p, const struct aftn_arri
            a->memory->recall(a->memory->ctx, id.number) == fingerprint_of(a);
 }
 
+/* The centre repeats a message whose ACK the previous copy of this station could not send any more.
+ * Only the number can show that. Distress is better doubled. */
+static bool repeats_unseen(const struct aftn_procedure *p, const struct aftn_arrival *a)
+{
+    return p->is_last_unseen && p->agreed.has_ack && a->form == AFTN_WHOLE &&
+           !aftn_is_distress(a->message) && a->now_ms / DAY_MS == p->in.last_ms / DAY_MS;
+}
+
 /* When MetPX Sundew has missed our ACK, it files the last message anew under the same number. But a
  * quiet station may send the same text as its 0001 of every day, and distress is better doubled.
  * Nor is anything dropped for a message that has looked garbled, and so was not passed on. */
@@ -321,7 +329,7 @@ struct aftn_reaction aftn_procedure_receive(struct aftn_procedure *p, const stru
             r.action = is_fault ? "noise" : on_form[a->form].action;
     } else if (a->is_file || !is_fault || (is_last && !p->doubts.is_last_asked) ||
                throttle_may_log(&p->fault_log, a->now_ms, FAULT_BURST, FAULT_PERIOD_MS)) {
-        if (is_numbered && is_repetition(p, a))
+        if ((is_numbered && is_repetition(p, a)) || (is_last && repeats_unseen(p, a)))
             r.action = "duplicate, not relayed again";
         else if (is_last && is_filed_anew(p, a))
             drop_refiled(&r);

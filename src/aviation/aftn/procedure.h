@@ -52,8 +52,9 @@ struct aftn_procedure {
     int64_t heard_ms;   /* The channel's idle time is measured from this time. */
     /* the time of a missed channel check; our service message points to this buffer */
     char missed[AFTN_TIME + 1];
-    bool is_silent;     /* A missing check has been reported, and nothing has arrived since. */
-    bool ends_abruptly; /* This centre is known to send ETX without a preceding line end or VT. */
+    bool is_silent;      /* A missing check has been reported, and nothing has arrived since. */
+    bool ends_abruptly;  /* This centre is known to send ETX without a preceding line end or VT. */
+    bool is_last_unseen; /* in.last is from aftn_procedure_catch_up(), so we lack its message. */
     /* These flags limit the warnings about duplicates and reused numbers to one for each repetition
      * request. */
     bool has_reported_copies, has_reported_old_numbers;
@@ -135,6 +136,13 @@ struct aftn_reaction aftn_procedure_tick(struct aftn_procedure *p, bool in_use, 
 /* Call this when a circuit without acknowledgements reconnects, since messages may have been lost
  * in both directions. */
 void aftn_procedure_resume(struct aftn_procedure *p);
+/* Continues after a number that another copy of this station has received, if that was later than
+ * our own last number. The time is accurate to a second. */
+void aftn_procedure_catch_up(struct aftn_procedure *p, unsigned number, int64_t received_ms);
+/* Returns a request for the inbound numbers that are skipped if `next` is expected from now on. Its
+ * kind is AFTN_NO_SERVICE if there are none. */
+struct aftn_service aftn_procedure_skipped(const struct aftn_procedure *p, unsigned next,
+                                           int64_t now_ms);
 /* Allocates the next outbound sequence number. */
 struct aftn_id aftn_procedure_number(struct aftn_procedure *p, int64_t now_ms);
 

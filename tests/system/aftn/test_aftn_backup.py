@@ -46,7 +46,6 @@ def test_a_backup_under_traffic_brings_the_journal_back(circuit, tmp_path):
     x.gateway.start()
     assert [case['kind'] for case in x.cases()] == ['restored']
     assert x.journal('text:before') and not x.journal('text:after')
-    x.mta.ctl('aftn', 'numbers', '--next-in', x.centre.next_number, '--next-out', x.centre.expected)
     x.mta.ctl('aftn', 'open')
     x.nothing_more()
     assert not x.cases()
@@ -68,7 +67,6 @@ def test_file_names_do_not_repeat_after_restores(circuit, tmp_path):
         assert x.gateway.run('--restore', file)[0] == 0
         x.gateway.start()
         wait_for(x.cases, 'the case about the restore')
-        x.mta.ctl('aftn', 'numbers', '--next-in', x.centre.next_number, '--next-out', x.centre.expected)
         x.mta.ctl('aftn', 'open')
         x.nothing_more()
     x.gateway.stop()

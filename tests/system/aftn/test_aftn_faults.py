@@ -287,7 +287,6 @@ def test_a_restored_state_keeps_off_the_line_until_its_numbers_are_set(circuit, 
     x.gateway.restart()
     assert [(case['kind'], case['alarm']) for case in x.cases()] == [('restored', True)]
     assert not x.centre.connection
-    x.mta.ctl('aftn', 'numbers', '--next-in', x.centre.next_number, '--next-out', x.centre.expected)
     x.mta.ctl('aftn', 'open')
     x.nothing_more()
     [owed] = x.journal('text:owed')

@@ -153,7 +153,7 @@ def test_a_gateway_gets_only_what_it_needs_though_it_is_in_the_group(crossing):
                    *(f'GET /v1/objects?class={name}' for name in ('gateway', 'alias', 'mapping'))}
     tables = {'GET /v1/aftn/editions', 'GET /v1/aftn/rows', 'GET /v1/objects?class=aftn-user'}
     of_aftn = {*tables, 'POST /v1/aftn/poll', 'POST /v1/aftn/recall', 'GET /v1/objects?class=aftn-gateway',
-               'GET /v1/queue?filter=id:1', 'GET /v1/route'}
+               'GET /v1/queue?filter=id:1', 'GET /v1/route', 'GET /v1/aftn/last-relayed'}
     of_swim = {*tables, 'GET /v1/objects?class=swim-gateway'}
     every = {*of_all, *of_internet, *of_aftn, *of_swim, 'GET /v1/objects?class=account',
              'GET /v1/queue?filter=bob', 'GET /v1/queue?filter=id:1 to:bob',

@@ -306,6 +306,7 @@ static void ask_the_control_position(void)
 
     for (size_t i = 0; i < sizeof(paths) / sizeof(*paths); i++)
         ask(TEXT("GET /v1/aftn/%s", paths[i]), NULL, 404);
+    get("/v1/aftn/last-relayed?circuit=BIA");
     ask("POST /v1/aftn/preview", "{'action':'write'}", 404);
     ask("POST /v1/aftn/orders", "{'action':'open-channel'}", 404);
     trio_role = "console";

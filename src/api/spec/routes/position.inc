@@ -40,6 +40,11 @@ CALL(POST, "/v1/aftn/poll", OBSERVE, JSON, JSON, aftn_poll, HERE(ALWAYS),
 CALL(POST, "/v1/aftn/recall", OBSERVE, NONE, JSON, aftn_recall, AT(GATEWAY_NODE, first, ALWAYS),
      "Used by x400aftn: get another gateway's correlation record for a message",
      PARAMS(AFTN_GATEWAY, {"key", "string", "key of the correlation record"}))
+CALL(GET, "/v1/aftn/last-relayed", OBSERVE, NONE, JSON, aftn_last_relayed, HERE(STORE),
+     "Used by x400aftn: get the last sequence number of a circuit that tracking has recorded",
+     PARAMS({"circuit", "string", "the three letters of the inbound circuit; required"},
+            {"connector", "string", "DN of the gateway's connector"},
+            {"since", "integer", "milliseconds since 1970; older messages need not be searched"}))
 
 #undef AFTN_GATEWAY
 #undef AFTN_CURSOR

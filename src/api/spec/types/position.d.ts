@@ -306,6 +306,8 @@ declare namespace Api {
     'POST /v1/aftn/preview': { body: AftnOrder | AftnMail; answer: AftnPreview };
     /** Correlation records in base64. Their format is private to x400aftn. */
     'POST /v1/aftn/recall': { answer: { memos: string[] } };
+    /** Both members are absent if tracking has no such message. */
+    'GET /v1/aftn/last-relayed': { answer: { number?: Integer; 'time-ms'?: Instant } };
     'POST /v1/aftn/poll': {
       body: { channel: AftnChannel; answer?: AftnAnswer };
       answer: { request?: AftnRequest };

@@ -266,17 +266,23 @@ static void set_next(struct aftn_series *series, int next)
     }
 }
 
-int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why)
+int channel_set_numbers(struct channel *c, int next_in, int next_out, const char *skipped,
+                        struct why *why)
 {
     struct journal_head *head = journal_begin(c->journal);
+    int error = X4_OK;
 
     assert(head->procedure.agreed.digits && next_in <= 9999 && next_out <= 9999);
     set_next(&head->procedure.in, next_in);
     set_next(&head->procedure.out, next_out);
-    if (next_in >= 0)
+    if (next_in >= 0) {
         head->procedure.doubts =
             (struct aftn_doubts){.unchecked_day = head->procedure.doubts.unchecked_day};
-    return journal_end_durably(c->journal, X4_OK) ? why_no_state(why) : X4_OK;
+        error = channel_note_current_number(c);
+    }
+    if (!error && skipped)
+        error = c->user->fault(c->gateway, CHANNEL_NUMBERS, NULL, skipped);
+    return journal_end_durably(c->journal, error) ? why_no_state(why) : X4_OK;
 }
 
 int channel_set_closed(struct channel *c, bool is_closed, struct why *why)

@@ -160,9 +160,15 @@ int channel_test_disk_space(const struct gateway *g, struct why *why);
 /* Returns the serial of the oldest message that is still in files-out, or 0. */
 int64_t channel_oldest_untaken(const struct channel *c);
 
+/* Returns true from a restore until channel_catch_up() is called, or the inbound number is set. */
+bool channel_has_stale_number(const struct channel *c);
+/* Continues after the last message that x400d has from this channel. A time of 0 means that there
+ * is none. */
+int channel_catch_up(struct channel *c, unsigned number, int64_t received_ms, struct why *why);
 /* Both changes are durable on return. A negative argument leaves that sequence number unchanged;
- * other values must be valid for the channel. */
-int channel_set_numbers(struct channel *c, int next_in, int next_out, struct why *why);
+ * other values must be valid for the channel. `skipped` is the text of a case to open, or NULL. */
+int channel_set_numbers(struct channel *c, int next_in, int next_out, const char *skipped,
+                        struct why *why);
 int channel_set_closed(struct channel *c, bool is_closed, struct why *why);
 /* Queues a message for the centre, to be sent with a new sequence number. `cause` is the entry that
  * it answers or repeats, or 0. Returns X4_EINVAL if the message is invalid. Call journal_flush()

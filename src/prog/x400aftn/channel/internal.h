@@ -220,6 +220,8 @@ bool channel_wait(struct channel *c, int fd, short events, int wait_ms);
 /* restored.c: closes the channel if the state directory has been copied or restored. Call it before
  * any thread starts. */
 int channel_check_seal(struct channel *c, struct why *why);
+/* Records, within a transaction, that the inbound number is no longer that of a copy. */
+int channel_note_current_number(struct channel *c);
 
 /* tcp_progress.c: the caller of the first two functions must hold c->lock. The others acquire it
  * themselves. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Detects at startup that the state directory has been copied or restored. Its sequence numbers and
- * queues may then be out of date, so the channel is closed until an operator has checked them.
+ * queues may then be out of date, so the channel is closed until an operator opens it. The
+ * inbound number is then brought up to date from x400d's tracking.
  *
  * Each start creates a new empty file, the seal, and stores its inode number and creation time in
  * the database. These differ in any copy of the file, but not when the disk is moved to another
@@ -19,6 +20,7 @@
 enum { SEAL_TEXT = 80 };
 static const struct state_table seal_table = {"seal", STATE_FOREVER};
 static const struct state_table file_names_table = {"file-names", STATE_FOREVER};
+static const struct state_table stale_number_table = {"stale-number", STATE_FOREVER};
 
 /* Returns the seal file's name, inode number and creation time, or "" if the file does not
  * exist. */
@@ -99,6 +101,9 @@ static int close_with_alarm(struct channel *c, struct arena *arena)
         withhold(c, entry);
     head->unconfirmed = 0;
     head->is_closed = true;
+    if (head->procedure.agreed.digits &&
+        state_put(c->gateway->state, &stale_number_table, SLICE_NONE, SLICE_LIT("")))
+        return journal_end(c->journal, X4_EIO);
     return journal_end(
         c->journal,
         c->user->fault(c->gateway, CHANNEL_RESTORED, NULL,
@@ -118,6 +123,35 @@ static int close_and_withhold_all(struct channel *c, struct arena *arena)
     for (; !error; arena_reset(arena))
         error = withhold_oldest(c, arena);
     return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+/* ---- the inbound number ---------------------------------------------------------------------- */
+
+bool channel_has_stale_number(const struct channel *c)
+{
+    struct arena arena;
+    struct slice row;
+    int error;
+
+    arena_init(&arena, JOURNAL_MEMORY);
+    error = state_get(c->gateway->state, &stale_number_table, SLICE_NONE, &arena, &row);
+    arena_free(&arena);
+    return error != X4_ENOTFOUND;
+}
+
+int channel_note_current_number(struct channel *c)
+{
+    return state_delete(c->gateway->state, &stale_number_table, SLICE_NONE);
+}
+
+int channel_catch_up(struct channel *c, unsigned number, int64_t received_ms, struct why *why)
+{
+    struct journal_head *head = journal_begin(c->journal);
+
+    if (received_ms)
+        aftn_procedure_catch_up(&head->procedure, number, received_ms);
+    return journal_end_durably(c->journal, channel_note_current_number(c)) ? why_no_state(why)
+                                                                           : X4_OK;
 }
 
 /* ---- the check at startup -------------------------------------------------------------------- */

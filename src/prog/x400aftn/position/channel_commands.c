@@ -3,10 +3,47 @@
  * messages that it may have lost. */
 #include "prog/x400aftn/position/request.h"
 
+#include "api/client/client.h"
+#include "gateway/settings/in_force.h"
 #include "prog/x400aftn/position/amhs_check.h"
 #include "prog/x400aftn/position/in_doubt.h"
 
 enum { UNCHANGED = -1 }; /* for channel_set_numbers() */
+
+/* x400d waits a little longer than this for the response to a command. */
+enum { TRACKING_PATIENCE_S = 15 };
+
+static struct aftn_procedure procedure_of(const struct request *r)
+{
+    return journal_head(station_of(r->g)->journal).procedure;
+}
+
+/* A restored state lacks the messages that have passed since it was copied. With its own number the
+ * gateway would request them again, and with the centre's it would miss those that the centre has
+ * sent into a dead line. x400d's tracking shows where the one kind ends and the other begins. */
+static int catch_up(struct request *r)
+{
+    const struct aftn_procedure p = procedure_of(r);
+    struct settings *s = in_force_get(r->g, &r->why);
+    const struct api_request request = {
+        "GET", "/v1/aftn/last-relayed",
+        .parameters = {{"circuit", p.agreed.circuit_in},
+                       {"connector", s ? s->connector : NULL},
+                       {"since", arena_printf(&r->arena, "%lld", (long long)p.in.last_ms)}},
+        .socket = conf_str(&r->g->node, "control"), .patience_s = TRACKING_PATIENCE_S};
+    struct api_result result;
+    json_auto_t *last = api_json(&request, &result);
+
+    settings_unref(&s);
+    if (!last)
+        return why_set(&r->why, X4_ENET,
+                       "the channel stays closed, because its last number cannot be read from "
+                       "x400d's tracking (%s); repeat the command, or set the number with x400ctl "
+                       "aftn numbers --next-in",
+                       result.why);
+    return channel_catch_up(station_of(r->g)->channel, (unsigned)x4_json_int(last, "number"),
+                            x4_json_int(last, "time-ms"), &r->why);
+}
 
 /* Three-digit sequence numbers include 000, but four-digit ones do not include 0000. */
 static int read_number(struct request *r, const char *name, bool has_three_digits, int *out)
@@ -38,11 +75,53 @@ static const char *describe_numbers(struct request *r, const struct aftn_procedu
         was->in.next, next_in, was->out.next, next_out);
 }
 
+/* Returns the range, as in "BIA0007 to BIA0010". */
+static const char *describe_range(struct request *r, const struct aftn_service *request)
+{
+    char first[AFTN_ID_TEXT], last[AFTN_ID_TEXT];
+
+    aftn_id_print(request->id, first);
+    aftn_id_print(request->second, last);
+    if (request->id.number == request->second.number)
+        return arena_printf(&r->arena, "%s", first);
+    return arena_printf(&r->arena, "%s to %s", first, last);
+}
+
+/* The gateway will never request these numbers by itself, so a case must record them. */
+static int skip_numbers(struct request *r, const struct aftn_service *request, int next_in,
+                        int next_out, const char *done)
+{
+    const char *range = describe_range(r, request);
+    struct buf text;
+    int error;
+
+    if (!range || !done)
+        return X4_ENOMEM;
+    buf_init(&text, POSITION_ARENA);
+    buf_printf(&text,
+               "%s has %s. This skips %s, which the gateway has not received and will not request. "
+               "To request a repetition, send the centre this text with x400ctl aftn write: ",
+               r->user, done, range);
+    aftn_service_write(request, &text);
+    error = buf_cstr(&text) ? channel_set_numbers(station_of(r->g)->channel, next_in, next_out,
+                                                  buf_cstr(&text), &r->why)
+                            : X4_ENOMEM;
+    buf_free(&text);
+    if (error)
+        return error;
+    return say_done(
+        r, arena_printf(&r->arena, "%s; skipped %s (not received; see the new case)", done, range));
+}
+
 int command_set_numbers(struct request *r)
 {
-    const struct aftn_procedure was = journal_head(station_of(r->g)->journal).procedure;
+    struct channel *channel = station_of(r->g)->channel;
+    struct aftn_procedure was = procedure_of(r);
     const bool has_three_digits = was.agreed.digits == 3;
+    const bool is_restored = channel_has_stale_number(channel);
+    struct aftn_service skipped = {AFTN_NO_SERVICE};
     int next_in, next_out, error;
+    const char *done;
 
     if (!was.agreed.digits)
         return why_set(&r->why, X4_ESTATE, "this channel does not use sequence numbers");
@@ -53,27 +132,54 @@ int command_set_numbers(struct request *r)
         return error;
     if (next_in == UNCHANGED && next_out == UNCHANGED)
         return why_set(&r->why, X4_EINVAL, "specify next-in, next-out, or both");
-    error = channel_set_numbers(station_of(r->g)->channel, next_in, next_out, &r->why);
-    if (error)
-        return error;
-    return say_done(r, describe_numbers(r, &was, next_in, next_out));
+    /* Without tracking, the case may also list numbers that have been received. */
+    if (is_restored && next_in != UNCHANGED && catch_up(r) == X4_OK)
+        was = procedure_of(r);
+    /* A new gateway that takes over a circuit has missed nothing. */
+    if (next_in != UNCHANGED && (was.in.last_ms || is_restored))
+        skipped = aftn_procedure_skipped(&was, (unsigned)next_in, clock_wall_ms());
+    done = describe_numbers(r, &was, next_in, next_out);
+    if (skipped.kind != AFTN_NO_SERVICE)
+        return skip_numbers(r, &skipped, next_in, next_out, done);
+    error = channel_set_numbers(channel, next_in, next_out, NULL, &r->why);
+    return error ? error : say_done(r, done);
 }
 
 /* Opening the channel also closes any "restored" case, because that case asks the operator to open
  * it. */
-int command_set_closed(struct request *r, bool is_closed)
+static int open_channel(struct request *r)
 {
-    struct position_case c = {.kind = "restored"};
+    struct channel *channel = station_of(r->g)->channel;
+    const bool is_restored = channel_has_stale_number(channel);
+    const struct position_case c = {.kind = "restored"};
+    const char *done = "opened the channel";
     struct alike_cases alike = {.count = 0};
-    int error = channel_set_closed(station_of(r->g)->channel, is_closed, &r->why);
+    int error = is_restored ? catch_up(r) : X4_OK;
 
-    if (!error && !is_closed)
+    if (!error && is_restored) {
+        const struct aftn_procedure p = procedure_of(r);
+        char next[AFTN_ID_TEXT];
+
+        done = arena_printf(&r->arena, "%s, which expects %s next", done,
+                            aftn_id_print(aftn_procedure_id_in(&p, p.in.next), next));
+    }
+    if (!error)
+        error = done ? channel_set_closed(channel, false, &r->why) : X4_ENOMEM;
+    if (!error)
         error = cases_find_alike(r->g, &c, &alike);
     for (size_t i = 0; !error && i < alike.count; i++)
-        error = case_close(r->g, alike.ids[i], r->user, "opened the channel");
-    if (error)
-        return error;
-    return say_done(r, is_closed ? "closed the channel" : "opened the channel");
+        error = case_close(r->g, alike.ids[i], r->user, done);
+    return error ? error : say_done(r, done);
+}
+
+int command_set_closed(struct request *r, bool is_closed)
+{
+    int error;
+
+    if (!is_closed)
+        return open_channel(r);
+    error = channel_set_closed(station_of(r->g)->channel, true, &r->why);
+    return error ? error : say_done(r, "closed the channel");
 }
 
 /* ---- the messages in doubt ------------------------------------------------------------------- */

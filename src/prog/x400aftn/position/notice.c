@@ -339,10 +339,10 @@ static struct position_case case_of_fault(enum channel_fault fault, const char *
 static void put_advice(enum channel_fault fault, const struct settings *s, struct buf *text)
 {
     if (fault == CHANNEL_RESTORED) {
-        buf_text(text, " Agree on the next sequence numbers with the centre, and set them with: "
-                       "x400ctl aftn numbers --next-in N --next-out N --gateway");
-        put_shell_word(s->name, text);
-        buf_text(text, "; then run: x400ctl aftn open --gateway");
+        buf_text(text,
+                 " When the channel is opened, it continues after the last message that x400d "
+                 "has received, and requests any later ones. Make sure that no other copy of "
+                 "this gateway is running, and run: x400ctl aftn open --gateway");
         put_shell_word(s->name, text);
     } else if (fault == CHANNEL_UNANSWERED && s->connector) {
         buf_text(text, " The unconfirmed message may arrive twice if you move it to an alternate "
