@@ -46,8 +46,8 @@ static bool is_any_given(const struct daemon_option *options, const struct daemo
     return false;
 }
 
-static int act_on_state(struct gateway *g, const struct state_options *options, const char *config,
-                        struct why *why)
+static int act_on_state(struct gateway *g, const struct state_options *options,
+                        const struct daemon_command *command, struct why *why)
 {
     int error;
 
@@ -55,14 +55,14 @@ static int act_on_state(struct gateway *g, const struct state_options *options, 
      * yet. */
     if (options->check)
         return state_verify(options->check, why);
-    error = node_load(g, config, why);
+    error = node_load(g, command->config, why);
     if (error)
         return error;
     if (options->backup)
         return state_backup(g, options->backup, why);
     if (options->compact)
         return state_compact(conf_str(&g->node, "state"), why);
-    return state_restore(g, options->restore, why);
+    return state_restore(g, options->restore, command->test, why);
 }
 
 void gateway_begin(struct gateway *g, struct daemon_command *command, int argc, char **argv)
@@ -82,12 +82,12 @@ void gateway_begin(struct gateway *g, struct daemon_command *command, int argc, 
     actions = count_actions(&options);
     if (actions == 0)
         return;
-    if (command->test || actions > 1 || is_any_given(command->options, added))
+    if ((command->test && !options.restore) || actions > 1 || is_any_given(command->options, added))
         daemon_refuse_usage(command);
-    error = act_on_state(g, &options, command->config, &why);
+    error = act_on_state(g, &options, command, &why);
     if (error)
         fprintf(stderr, "%s: %s\n", g->program->name, why.text);
-    else if (options.restore)
+    else if (options.restore && !command->test)
         printf("%s has been restored; you can now start the gateway\n",
                conf_str(&g->node, "state"));
     gateway_free(g);

@@ -385,16 +385,18 @@ static int put_back(const char *folder, const struct ipm_source *database, struc
     return error;
 }
 
-int state_restore(const struct gateway *g, const char *path, struct why *why)
+int state_restore(const struct gateway *g, const char *path, bool only_test, struct why *why)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     const off_t len = fd < 0 ? 0 : lseek(fd, 0, SEEK_END) - STATE_BACKUP_TRAILER;
     const struct ipm_source database = descriptor_source(&fd, (uint64_t)len);
     int error = fd < 0 ? why_errno(why, path) : verify(g, path, fd, len, why);
 
-    if (!error)
+    if (!error && !only_test)
         error = put_back(conf_str(&g->node, "state"), &database, why);
     if (fd >= 0)
         close(fd);
-    return error ? why_set(why, X4_EIO, "nothing was restored: %s", why->text) : X4_OK;
+    if (!error)
+        return X4_OK;
+    return why_set(why, X4_EIO, "%s%s", only_test ? "" : "nothing was restored: ", why->text);
 }

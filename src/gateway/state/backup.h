@@ -10,8 +10,8 @@
  * new copy is complete and verified. */
 int state_backup(const struct gateway *g, const char *path, struct why *why);
 /* The state directory must be empty or missing. A backup that is damaged or belongs to another
- * gateway is rejected. */
-int state_restore(const struct gateway *g, const char *path, struct why *why);
+ * gateway is rejected. With only_test, nothing but that check is done. */
+int state_restore(const struct gateway *g, const char *path, bool only_test, struct why *why);
 /* Reads the whole database in a state directory, which may be in use, and reports any damage. */
 int state_verify(const char *folder, struct why *why);
 /* Sets g->state to a read-only connection, for a command that shows what the database holds. The
