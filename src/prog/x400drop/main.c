@@ -28,7 +28,7 @@ static const char usage[] =
     "                --partner NAME:ADDRESS... [--folders FOLDER]\n"
     "                [--tls required|off] [--trust-anchors FILE]\n"
     "                [--t-selector SEL] [--s-selector SEL] [--p-selector SEL]\n"
-    "       x400drop --check-state DIR\n"
+    "       x400drop --check-state DIR | --restore-state DIR\n"
     "       x400drop --help | --version\n"
     "\n"
     "Sends files from drop folders through x400d or a provider's mailbox (P7), and\n"
@@ -51,6 +51,8 @@ static const char usage[] =
     "      --once         send pending files, fetch new mail, then exit\n"
     "      --trace FILE   capture traffic with the provider for x400dump or Wireshark\n"
     "  --check-state DIR  check the records in the top folder (stop x400drop first)\n"
+    "  --restore-state DIR\n"
+    "                     put extracted folders into place; used by x400-backup\n"
     "  -h, --help         show this help\n"
     "  -V, --version      show the version\n"
     "\n"
@@ -82,13 +84,15 @@ enum action {
     ACTION_SETUP,
     ACTION_PASSWORD,
     ACTION_QUERY,
-    ACTION_CHECK_STATE
+    ACTION_CHECK_STATE,
+    ACTION_RESTORE_STATE
 };
 
 struct options {
     enum action action;
     const char *config;
-    const char *state_directory; /* the argument of --check-state */
+    const char *state_directory;    /* the argument of --check-state */
+    const char *restored_directory; /* the argument of --restore-state */
     const char *trace;
     bool once;
     struct setup setup;
@@ -130,6 +134,8 @@ static int count_modes(const struct options *o, bool is_test, const char *word)
         count++;
     if (o->state_directory)
         count++;
+    if (o->restored_directory)
+        count++;
     if (*word)
         count++;
     return count;
@@ -140,7 +146,8 @@ static bool are_options_valid(const struct options *o)
     const struct query *query = &o->query;
     const bool is_query = o->action == ACTION_QUERY;
 
-    if (o->trace && (is_query || o->action == ACTION_STATUS || o->action == ACTION_CHECK_STATE))
+    if (o->trace &&
+        (is_query || o->action == ACTION_STATUS || o->state_directory || o->restored_directory))
         return false;
     if (!is_query && query_has_criteria(query))
         return false;
@@ -175,6 +182,7 @@ static void read_options(int argc, char **argv, struct options *o)
         usage,
         {{"once", .flag = &o->once},
          {"check-state", &o->state_directory},
+         {"restore-state", &o->restored_directory},
          {"trace", &o->trace},
          {"server", &o->setup.server},
          {"mailbox", &o->setup.mailbox},
@@ -208,6 +216,8 @@ static void read_options(int argc, char **argv, struct options *o)
         o->action = ACTION_TEST;
     else if (o->state_directory)
         o->action = ACTION_CHECK_STATE;
+    else if (o->restored_directory)
+        o->action = ACTION_RESTORE_STATE;
     else if (strcmp(word, "status") == 0)
         o->action = ACTION_STATUS;
     else if (strcmp(word, "setup") == 0)
@@ -231,6 +241,8 @@ static int perform(struct drop *d, const struct options *o)
         return error;
     if (o->action == ACTION_CHECK_STATE)
         return backup_check_state(d, o->state_directory);
+    if (o->action == ACTION_RESTORE_STATE)
+        return restore_state(d, o->restored_directory);
     if (o->action == ACTION_SETUP)
         return setup_run(d, &o->setup, o->config);
     error = settings_read(d, o->config);

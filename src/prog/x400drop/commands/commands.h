@@ -22,6 +22,8 @@ int setup_run(struct drop *d, const struct setup *s, const char *file);
 int setup_apply_options(struct drop *d, const struct setup *s, json_t *settings);
 /* Implements -t: tests the mailbox and the partners' addresses, and prints the result. */
 int test_configuration(struct drop *d);
+/* Moves the folders that x400-backup has extracted below this top folder into place. */
+int restore_state(struct drop *d, const char *directory);
 
 enum query_command { QUERY_FIND, QUERY_RESEND, QUERY_WITHDRAW };
 #define QUERY_COMMANDS "find|resend|withdraw"

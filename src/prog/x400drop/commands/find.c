@@ -7,6 +7,7 @@
 #include "cli/output/output.h"
 #include "conf/sheet/cells.h"
 #include "os/terminal/terminal.h"
+#include "prog/x400drop/core/restored.h"
 #include "prog/x400drop/records/records.h"
 #include "ua/json_text.h"
 
@@ -234,6 +235,37 @@ static int explain_no_match(struct drop *d, const struct query *query,
     return complain(EXIT_NO_MATCH, "no interchange or file matches");
 }
 
+static bool overlaps_search(const struct criteria *criteria, const char *from, const char *until)
+{
+    return strcmp(criteria->since.text, until) <= 0 &&
+           (!*criteria->until.text || strcmp(criteria->until.text, from) >= 0);
+}
+
+/* An operator who finds no record would send the file again. */
+static void mention_gaps(struct drop *d, const struct criteria *criteria)
+{
+    json_t *gaps;
+
+    restored_load(d);
+    gaps = restored_gaps(d);
+    JSON_FOR(gap, gaps) {
+        const struct utc_text from = utc_text(x4_json_int(gap, "from-ms"));
+        const struct utc_text until = utc_text(x4_json_int(gap, "until-ms") + SECOND_MS);
+        const struct path advice =
+            drop_has_provider(d)
+                ? path_of("ask the provider or the partner")
+                : path_of("run: x400ctl track --since %s --until %s", from.text, until.text);
+
+        if (overlaps_search(criteria, from.text, until.text))
+            complain(EXIT_NO_MATCH,
+                     "these folders were restored, and have no records from %s to %s; before you "
+                     "send a file of that period again, %s",
+                     x4_json_int(gap, "from-ms") ? from.text : "their backup", until.text,
+                     advice.text);
+    }
+    json_decref(gaps);
+}
+
 /* The state "failed" is easily mistaken for the folder. */
 static void mention_other_failed_files(const struct query *query, const struct matches *matches)
 {
@@ -279,6 +311,8 @@ int query_run(struct drop *d, struct query *query)
         status = complain(EXIT_FAILURE, "%s", failure_text(&d->context->failure).text);
     else
         status = act_on(d, query, &matches);
+    if (status == EXIT_NO_MATCH)
+        mention_gaps(d, &query->criteria);
     mention_other_failed_files(query, &matches);
     free(matches.items);
     if (fflush(stdout) || ferror(stdout))

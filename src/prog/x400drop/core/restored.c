@@ -4,7 +4,10 @@
 
 #include "prog/x400drop/core/files.h"
 
-/* x400-backup writes this file, and we add the member PREDECESSOR. */
+#include <fcntl.h>
+#include <unistd.h>
+
+/* A restore writes this file, and the next run adds the member PREDECESSOR. */
 #define RESTORE_RECORD WORK "/restored"
 #define PREDECESSOR    "predecessor"
 /* The time of a run's last report, and the limits and counter floor that were in force then. */
@@ -12,6 +15,9 @@
 
 /* x400drop fetches mail for at most this long without a further report. */
 enum { UNREPORTED_WORK_MS = 2 * DROP_REPORT_EVERY_MS };
+/* Resent mail is recognised by its time of submission, which comes from the sender's clock. */
+enum { SENDER_CLOCK_TOLERANCE_MS = HOUR_MS };
+enum { GAPS_MAX = 5 };
 
 static int64_t earlier(int64_t a_ms, int64_t b_ms)
 {
@@ -32,6 +38,52 @@ void restored_load(struct drop *d)
 {
     file_load_json(d->context, path_of(RESTORE_RECORD), &d->restore);
     d->restored_ms = x4_json_int(d->restore, "time-ms");
+}
+
+json_t *restored_gaps(const struct drop *d)
+{
+    const json_t *predecessor = json_object_get(d->restore, PREDECESSOR);
+    json_t *gaps = json_array();
+
+    json_array_extend(gaps, json_object_get(d->restore, "earlier-gaps"));
+    if (d->restored_ms && !json_object_get(predecessor, "complete"))
+        json_array_append_new(gaps, json_pack("{s:I, s:I}", "from-ms",
+                                              (json_int_t)x4_json_int(d->restore, "saved-ms"),
+                                              "until-ms", (json_int_t)d->restored_ms));
+    while (json_array_size(gaps) > GAPS_MAX)
+        json_array_remove(gaps, 0);
+    return gaps;
+}
+
+/* Root may be restoring, but the service must be able to read the record. */
+static int give_record_to(struct drop *d, const struct stat *owner)
+{
+    if (geteuid() == 0 && fchownat(d->context->root, RESTORE_RECORD, owner->st_uid, owner->st_gid,
+                                   AT_SYMLINK_NOFOLLOW))
+        return file_fail(d->context, "change the owner of", path_of(RESTORE_RECORD));
+    return X4_OK;
+}
+
+int restored_record_restore(struct drop *d, int64_t saved_ms)
+{
+    const int64_t now_ms = clock_wall_ms();
+    const int64_t queued_ms =
+        earlier(saved_ms + SENDER_CLOCK_TOLERANCE_MS, now_ms - now_ms % SECOND_MS);
+    const struct failure earlier_failure = d->context->failure;
+    struct stat work;
+    json_t *record;
+    int error = file_stat(d->context, path_of(WORK), &work);
+
+    restored_load(d);
+    d->context->failure = earlier_failure;
+    if (error) /* x400drop had never run in these folders. */
+        return X4_OK;
+    record = json_pack("{s:I, s:I, s:I, s:I, s:o}", "time-ms", (json_int_t)now_ms, "queued-ms",
+                       (json_int_t)queued_ms, "counter-floor", (json_int_t)now_ms, "saved-ms",
+                       (json_int_t)saved_ms, "earlier-gaps", restored_gaps(d));
+    error = file_save_json(d->context, path_of(RESTORE_RECORD), record);
+    json_decref(record);
+    return error ? error : give_record_to(d, &work);
 }
 
 bool restored_needs_last_report(const struct drop *d)

@@ -18,7 +18,12 @@ struct seen_limits {
     int64_t submitted_ms; /* by the sender's clock */
 };
 
-/* Reads the record that x400-backup has left, if there is one. */
+/* Records a restore in folders that were copied at saved_ms. */
+int restored_record_restore(struct drop *d, int64_t saved_ms);
+/* Returns a new array of the periods {from-ms, until-ms} of which the folders have no records
+ * because they were restored. from-ms is 0 if it is unknown. Call restored_load() first. */
+json_t *restored_gaps(const struct drop *d);
+/* Reads the record of the last restore, if there is one. */
 void restored_load(struct drop *d);
 /* Our first report replaces the predecessor's last one. If this returns true, fetch that report
  * first, and pass it to restored_keep_last_report(). */
