@@ -212,6 +212,13 @@ static void answer_revoked(void *ctx)
     task_answer(r, json_incref(token));
 }
 
+void tokens_revoke(struct store_txn *txn, struct slice id)
+{
+    store_delete_note(txn, TOPIC, id);
+    store_delete_note(txn, USE_TOPIC, id);
+    mta_note_put(txn, SLICE_LIT(TOKENS_REVOKED), id, INT64_MAX, json_object());
+}
+
 static void delete_record(void *ctx)
 {
     struct token_request *r = ctx;
@@ -224,8 +231,7 @@ static void delete_record(void *ctx)
     txn = task_begin(r);
     if (!txn)
         return;
-    store_delete_note(txn, TOPIC, slice_str(r->id));
-    store_delete_note(txn, USE_TOPIC, slice_str(r->id));
+    tokens_revoke(txn, slice_str(r->id));
     task_commit(r, &txn, answer_revoked);
 }
 

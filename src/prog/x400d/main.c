@@ -6,10 +6,12 @@
 #include "base/heap.h"
 #include "conf/node/keys.h"
 #include "daemon/daemon.h"
+#include "prog/x400d/backup_report.h"
 #include "prog/x400d/backup_tools.h"
 #include "prog/x400d/preflight.h"
 #include "prog/x400d/recovery.h"
 #include "prog/x400d/site_list.h"
+#include "prog/x400d/state_users.h"
 #include "prog/x400d/store_copy.h"
 
 enum { EXIT_IMPAIRED = 3, EXIT_DAMAGED = 4 };
@@ -17,6 +19,8 @@ enum { EXIT_IMPAIRED = 3, EXIT_DAMAGED = 4 };
 static const char usage[] =
     "usage: x400d -c FILE [-t | --check | --compact | --list-site | --inventory]\n"
     "       x400d -c FILE --verify BACKUP | --compact-backup BACKUP\n"
+    "       x400d -c FILE --report-backup DIR | --report-takeover DIR\n"
+    "       x400d -c FILE --users-of DIR\n"
     "       x400d -c FILE [--restore BACKUP [--force]] [--inquiry]\n"
     "       x400d -c FILE --copy-from STORE\n"
     "       x400d --help | --version\n"
@@ -33,6 +37,9 @@ static const char usage[] =
     "                     test whether a store backup can be restored, and exit\n"
     "      --compact-backup BACKUP\n"
     "                     write a compacted copy of a backup to standard output\n"
+    "      --report-backup DIR, --report-takeover DIR\n"
+    "                     describe an unpacked archive; used by x400-backup verify\n"
+    "      --users-of DIR list the processes that use a companion service's state\n"
     "      --restore BACKUP\n"
     "                     restore the store from a backup, and exit unless\n"
     "                     combined with --inquiry\n"
@@ -53,14 +60,15 @@ static const char usage[] =
 struct arguments {
     const char *restore;
     const char *original;
-    const char *verify, *compact_backup;
+    const char *verify, *compact_backup, *report_backup, *report_takeover, *users_of;
     bool test, check, compact, list, inventory, force, inquiry;
 };
 
 static bool go_together(const struct arguments *args)
 {
     const int actions = args->test + args->check + args->compact + args->list + args->inventory +
-                        !!args->verify + !!args->compact_backup + !!args->original +
+                        !!args->verify + !!args->compact_backup + !!args->report_backup +
+                        !!args->report_takeover + !!args->users_of + !!args->original +
                         (args->restore || args->inquiry);
 
     return actions <= 1 && (args->restore || !args->force);
@@ -82,6 +90,10 @@ static int act(struct daemon *d, const struct arguments *args)
         return backup_verify(d, args->verify);
     if (args->compact_backup)
         return backup_compact(d, args->compact_backup);
+    if (args->report_backup)
+        return backup_report(d, args->report_backup);
+    if (args->report_takeover)
+        return backup_report_takeover(args->report_takeover);
     if (args->original)
         return copy_from(d, args->original);
     error = args->restore ? recovery_restore(d, args->restore, args->force) : X4_OK;
@@ -103,6 +115,9 @@ int main(int argc, char **argv)
                     {"compact", .flag = &args.compact},
                     {"verify", .argument = &args.verify},
                     {"compact-backup", .argument = &args.compact_backup},
+                    {"report-backup", .argument = &args.report_backup},
+                    {"report-takeover", .argument = &args.report_takeover},
+                    {"users-of", .argument = &args.users_of},
                     {"restore", .argument = &args.restore},
                     {"force", .flag = &args.force},
                     {"inquiry", .flag = &args.inquiry},
@@ -115,6 +130,8 @@ int main(int argc, char **argv)
     args.test = command.test;
     if (!command.config || !go_together(&args))
         daemon_refuse_usage(&command);
+    if (args.users_of) /* The node file may not have been restored yet. */
+        return daemon_exit_status(state_users_print(args.users_of));
     heap_keep();
     if (args.inventory) {
         error = site_inventory(&daemon, command.config);

@@ -15,6 +15,7 @@
 #include "mta/spool/damage.h"
 #include "os/clock/clock.h"
 #include "os/file/temporary.h"
+#include "prog/x400d/revocations.h"
 #include "store/backup/backup.h"
 #include "store/backup/restore.h"
 #include "store/batch.h"
@@ -230,8 +231,9 @@ static void note_result(void *ctx, int result)
 /* Skips sequence numbers, because P7 users may have seen numbers assigned after the backup was
  * taken. Also stores notes that raise an alert at the next start, and give companion services the
  * time range that was lost. */
-static int mark_as_restored(struct store *store, int64_t made_s)
+static int mark_as_restored(struct store *store, const struct store_restore *restore)
 {
+    const int64_t made_s = restore->made_s;
     const struct slice topic = SLICE_LIT(BACKUP_NOTES);
     const int64_t now = clock_wall_ms();
     const int64_t made_ms = made_s > 0 && made_s <= now / SECOND_MS ? made_s * SECOND_MS : now;
@@ -247,6 +249,7 @@ static int mark_as_restored(struct store *store, int64_t made_s)
             json_pack("{s:I, s:b}", "time-ms", (json_int_t)made_ms, "restored", made_ms < now));
         mta_note_put(txn, topic, SLICE_LIT(BACKUP_ALARM), INT64_MAX, json_object());
         store_delete_note(txn, topic, SLICE_LIT(BACKUP_FAILED));
+        revocations_carry_over(restore->directory, txn);
         store_commit(&txn, note_result, &result);
         store_flush(store);
     }
@@ -260,7 +263,7 @@ static int open_and_check(struct daemon *d, const struct store_params *params,
     const int error = store_open(params, &store, d->why, sizeof(d->why));
 
     found->opened = !error;
-    if (!error && found->restore && mark_as_restored(store, found->restore->made_s) != X4_OK) {
+    if (!error && found->restore && mark_as_restored(store, found->restore) != X4_OK) {
         printf("%s: cannot advance the sequence number counters\n", found->name);
         found->unsound = true;
     }

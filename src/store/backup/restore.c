@@ -120,7 +120,7 @@ static int read_header(struct store_restore *r, FILE *backup, const char *name, 
     }
     snprintf(r->text, sizeof(r->text),
              "the backup is damaged or was not created by x400ctl backup: %s is not at the "
-             "expected position",
+             "expected position; for an archive of x400-backup, use x400-backup verify or restore",
              name);
     return X4_EDAMAGED;
 }
