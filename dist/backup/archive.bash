@@ -93,20 +93,21 @@ starts_with() { # FILE BYTES
 }
 
 require_temporary_space() { # KIB
-    has_space "$TEMP" "$1" ||
-        fail "nothing was restored: $(describe_shortage "$TEMP" "$1"); set TMPDIR to another directory"
+    has_space "$TEMP" "$1" || refuse "$(describe_shortage "$TEMP" "$1"); set TMPDIR to another directory"
 }
 
-# Puts the members into WORK, and verifies their checksums.
+# Creates WORK, puts the members there, and verifies their checksums.
 unpack_archive() { # FILE, or - for standard input
-    local file=$1 bytes damaged="nothing was restored: $1 is damaged, incomplete or not a backup"
+    local file=$1 bytes damaged="$1 is damaged, incomplete or not a backup"
     [[ $file == - || -r $file ]] || fail "$file cannot be read"
+    WORK=$(make_temporary_directory "$TEMP") || refuse "cannot write to $TEMP; set TMPDIR to another directory"
+    remove_at_exit "$WORK"
     if [[ $file == - || ! -f $file ]]; then # A pipe can be read only once.
         file=$WORK/.piped
-        cat -- "$1" >"$file" || fail "nothing was restored: $1 cannot be copied to $TEMP"
+        cat -- "$1" >"$file" || refuse "$1 cannot be copied to $TEMP"
     fi
     if starts_with "$file" $'\x1f\x8b'; then
-        bytes=$(gzip -dc <"$file" | wc -c) || fail "$damaged"
+        bytes=$(gzip -dc <"$file" | wc -c) || refuse "$damaged"
         require_temporary_space $((bytes / 1024))
         gzip -dc <"$file" >"$WORK/.decompressed"
         file=$WORK/.decompressed
@@ -116,8 +117,8 @@ unpack_archive() { # FILE, or - for standard input
         return
     fi
     require_temporary_space "$(size_kib "$file")"
-    tar -C "$WORK" -x <"$file" || fail "$damaged"
-    (cd "$WORK" && sha256sum --quiet --strict -c SHA256SUMS >&2) || fail "$damaged"
+    tar -C "$WORK" -x <"$file" || refuse "$damaged"
+    (cd "$WORK" && sha256sum --quiet --strict -c SHA256SUMS >&2) || refuse "$damaged"
     rm -f "$WORK/.piped" "$WORK/.decompressed"
     read_inventory <"$WORK/site"
 }
@@ -129,5 +130,5 @@ adopt_store_backup() { # FILE
     x400d -c "$CONFIG" --list-site >"$WORK/site"
     read_inventory <"$WORK/site"
     [ "${KIND[x400d]}" = store ] ||
-        fail "nothing was restored: this is a backup of an SQLite store, but $CONFIG uses PostgreSQL"
+        refuse "this is a backup of an SQLite store, but $CONFIG uses PostgreSQL"
 }

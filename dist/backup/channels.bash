@@ -23,7 +23,7 @@ set_aside_channel_files() { # DIRECTORY ARCHIVE
     done
     aside=$(mktemp -d "$TEMP/${archive##*/}-$NOW.XXX")
     mv -T "$unpacked" "$aside"
-    list_doubtful_files "$aside" -mindepth 1
+    for file in "$aside"/*; do printf '%q: set aside; it may have been processed since the backup\n' "$file"; done
     rmdir --ignore-fail-on-non-empty "$aside"
 }
 

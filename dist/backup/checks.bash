@@ -3,12 +3,14 @@
 # A function named require_... ends the command. One named can_... only reports, because its caller may
 # have to start the programs again.
 
+REFUSAL='nothing was restored'
+
 refuse() { # TEXT...
-    fail "nothing was restored: $*"
+    fail "$REFUSAL: $*"
 }
 
 report_obstacle() { # TEXT...
-    warn "nothing was restored: $*"
+    warn "$REFUSAL: $*"
     return 1
 }
 
@@ -195,5 +197,4 @@ require_restorable_site() { # UNIT...
         require_owner_of_state "$unit"
     done
     require_writable_files
-    ! is_wanted x400d || require_acceptable_store
 }

@@ -5,6 +5,7 @@
 NOW=$(date -u +%Y%m%dT%H%M%SZ)
 TEMP=$(realpath -m -- "${TMPDIR:-/var/tmp}")
 WORK=''    # the private directory that holds the members of the archive
+SCRATCH='' # a private directory in which a store is compacted or tried
 FAILURE='' # the message with which the command has failed
 IS_STORE_DAMAGED=''
 REMOVER='' REMOVER_PIPE=''
@@ -112,9 +113,4 @@ set_aside() { # WRITER DIRECTORY FILE...
         run_as "$writer" mv "$file" "$aside" || return
     done
     echo "$aside"
-}
-
-# Lists restored mail files that a person has to decide about.
-list_doubtful_files() { # DIRECTORY FIND-ARGUMENT...
-    find -H "$@" -printf '%p: set aside; it may have been processed since the backup\n'
 }

@@ -75,16 +75,23 @@ send_file() { # FILE PATH-ON-THE-STANDBY
 }
 
 # The node file has the name and the database server of this host. The files are extracted beside the live ones
-# and then linked into place, so that a full disk or a power failure cannot leave half a key.
+# and then linked into place, so that a full disk or a power failure cannot leave half a key. A link there stays
+# unless its target is outdated, because a tool may renew that target. The node file of a retired service is
+# renamed, because every backup there would fail without its state.
 send_configuration() { # DIRECTORY
-    local archive=$1/other-configuration.tar incoming=$CONFIG_DIR/.x400-backup.incoming
-    pack "$WORK/.configuration" -C "$CONFIG_DIR" --anchored --exclude "./${CONFIG##*/}" \
+    local archive=$1/other-configuration.tar new=.x400-backup.incoming unit node_files=''
+    for unit in "${COMPANIONS[@]}"; do node_files+=" $(printf %q "$(basename "${NODE_FILE[$unit]}" .yaml)")*.yaml"; done
+    pack "$WORK/.configuration" -C "$CONFIG_DIR" --dereference --hard-dereference --anchored --exclude "./${CONFIG##*/}" \
         --exclude './unfinished-restore*' --exclude './.x400-backup.*' . ||
         fail "the copy to $standby failed: $CONFIG_DIR cannot be read"
     send_file "$WORK/.configuration" "$archive"
-    on_standby "rm -rf ${incoming@Q} && mkdir -p ${incoming@Q} && tar -C ${incoming@Q} --acls -xpf ${archive@Q} &&
-        sync -f ${incoming@Q} && cp -alfT ${incoming@Q} ${CONFIG_DIR@Q} && rm -r ${incoming@Q} ${archive@Q} &&
-        sync -f ${CONFIG_DIR@Q}" </dev/null
+    on_standby "set -e; mkdir -p ${CONFIG_DIR@Q}; cd ${CONFIG_DIR@Q}; rm -rf $new; mkdir $new
+        tar -C $new --acls -xpf ${archive@Q}; sync -f $new
+        find . -type l | while IFS= read -r f; do [ -e $new/\"\$f\" ] || continue
+            if diff -r \"\$f\" $new/\"\$f\" >/dev/null 2>&1 || { [ -f \"\$f\" ] && [ \"\$f\" -nt $new/\"\$f\" ]; }
+            then rm -r $new/\"\$f\"; else rm \"\$f\"; fi; done
+        for f in $node_files; do [ ! -e \"\$f\" ] || [ -e $new/\"\$f\" ] || mv \"\$f\" \"\$f.retired\"; done
+        cp -alfT $new .; rm -r $new ${archive@Q}; sync -f ." </dev/null
 }
 
 # ---- the command -------------------------------------------------------------------------------------

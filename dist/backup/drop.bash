@@ -3,9 +3,6 @@
 # same moment. And applications act on any file that appears in "in", as x400drop does in "out", so saved
 # files must never reappear there: they have probably been processed since.
 
-# This expression makes tar extract PARTNER/in as PARTNER/restored-in, and likewise for "out".
-to_restored_folders='s,^(\./[^/]+/)(in|out)(/|$),\1restored-\2\3,xS'
-sender_clock_tolerance_s=3600
 pause_locks=()
 
 # The units x400drop and x400drop-remote have the same default directory, which only one can be using.
@@ -29,6 +26,8 @@ pause_drop() { # UNIT
     run_in_state '' "$1" dd of=.work/backup oflag=nofollow status=none <"$WORK/stamp" || return
     for path in "${STATE[$1]}/.work/backup" "${STATE[$1]}/.work"; do
         exec {fd}<"$path" || return
+        # NFS locks only a file that is open for writing. Unlike its name, the descriptor cannot create one.
+        [ ! -f "/dev/fd/$fd" ] || exec {fd}>>"/dev/fd/$fd" || return
         pause_locks+=("$fd")
         flock -w 600 "$fd" || return
     done
@@ -82,7 +81,7 @@ check_drop_briefly() { # UNIT
     return $status
 }
 
-# ---- completing a state that is kept -----------------------------------------------------------------
+# ---- restoring ---------------------------------------------------------------------------------------
 
 # x400drop gives itself a new identity when it starts without its records.
 has_saved_identity() { # UNIT
@@ -119,50 +118,11 @@ is_set_aside_in_drop() { # UNIT MEMBER
         exists "${STATE[$1]}/$(printf %b "${BASH_REMATCH[1]}/restored-${BASH_REMATCH[2]}")"
 }
 
-list_restored_drop_files() { # UNIT
-    list_doubtful_files "${STATE[$1]}" -mindepth 3 -maxdepth 3 -regex '.*/restored-\(in\|out\)/[^/]*'
-}
-
-# The rest of the directory stays in place and may contain links, so the user of x400drop writes. The
-# first pass extracts the files, and the second creates "in" and "out" empty.
-restore_lost_drop_folders() { # UNIT FOLDER...
-    local unit=$1 archive=$WORK/$1.tar untar=(run_in_state '' "$1" tar --acls --anchored -xp)
-    shift
-    if ! "${untar[@]}" --backup=numbered --transform "$to_restored_folders" "${@/#/./}" <"$archive" ||
-        ! "${untar[@]}" --skip-old-files --exclude './*/in/*' --exclude './*/out/*' "${@/#/./}" <"$archive"; then
-        note_shortfall "the folders of $unit are NOT completely restored; copy them from $unit.tar in the backup"
-    fi
-    remove_empty_restored_folders '' "$unit"
-    sync -f "${STATE[$unit]}"
-    list_restored_drop_files "$unit"
-}
-
-# This only tidies up, so a failure does not matter.
-remove_empty_restored_folders() { # WRITER UNIT
-    run_in_state "$@" find . -mindepth 2 -maxdepth 2 -type d -name 'restored-*' -empty -delete 2>/dev/null || :
-}
-
-# ---- replacing the whole state -----------------------------------------------------------------------
-
-# With these times, x400drop also diverts the mail that may have been collected (core/restored.h). It
-# recognises resent mail by the time of submission, which comes from the sender's clock.
-record_restore_times() { # WRITER UNIT
-    local now_ms now queued
-    now_ms=$(date +%s%3N) now=$((now_ms / 1000))
-    queued=$(($(date -r "$WORK/SHA256SUMS" +%s) + sender_clock_tolerance_s))
-    [ "$queued" -le "$now" ] || queued=$now
-    [ ! -d "${STATE[$2]}/.work" ] ||
-        append_in_state "$@" .work/restored \
-            <<<"{\"time-ms\": $now_ms, \"queued-ms\": ${queued}000, \"counter-floor\": $now_ms}"
-    echo "$2: mail that an application may already have collected will go to restored-in"
-}
-
-extract_drop_folders() { # WRITER UNIT
-    local where=("$1" "${STATE[$2]}" "$WORK/$2.tar") skipped=(--exclude ./backups.txt --exclude ./.work/restored)
-    extract "${where[@]}" "${skipped[@]}" --backup=numbered --transform "$to_restored_folders"
-    remove_empty_restored_folders "${1:-root}" "$2"
-    list_restored_drop_files "$2"
-    extract "${where[@]}" "${skipped[@]}" --skip-old-files --exclude './*/in/*' --exclude './*/out/*'
-    reopen_directory "${where[@]}"
-    record_restore_times "$@"
+# x400drop puts the extracted folders into place (src/prog/x400drop/commands/restore.c). Without MEMBERs, they
+# replace the whole state.
+install_drop_folders() { # WRITER UNIT [MEMBER...]
+    local run=(run_in_state "$1" "$2") extracted=.before-restore-extracted
+    "${run[@]}" rm -rf $extracted && "${run[@]}" mkdir $extracted &&
+        "${run[@]}" tar -C $extracted --acls --anchored --strip-components=1 -xp "${@:3}" <"$WORK/$2.tar" &&
+        "${run[@]}" x400drop --restore-state "${STATE[$2]}"
 }

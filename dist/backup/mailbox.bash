@@ -18,43 +18,45 @@ print_yaml_key() { # KEY VALUE
 }
 
 # The socket is in the store, which is the only directory that the daemon's user may write to.
-start_inquiry() { # DIRECTORY SITE-DESCRIPTION
-    chmod 711 "$1"
+write_scratch_node_file() { # STORE USER [SERVER]
+    chmod 711 "$SCRATCH"
     {
-        print_yaml_key store "$1/db"
-        print_yaml_key socket "$1/db/ctl"
-        print_yaml_key user "$(values_of user <<<"$2")"
-        print_yaml_key server "$(values_of server <<<"$2")"
+        print_yaml_key store "$1"
+        print_yaml_key socket "$SCRATCH/db/ctl"
+        print_yaml_key user "$2"
+        print_yaml_key server "${3:-}"
         echo 'log: [{to: stderr, level: error}]'
-    } >"$1/node.yaml"
+    } >"$SCRATCH/node.yaml"
+}
+
+start_inquiry() { # DIRECTORY
     # In a session of its own, the daemon survives Ctrl-C, so x400ctl can finish the current entry.
     setsid x400d -c "$1/node.yaml" --restore - ${FORCE:+--force} --inquiry <"$WORK/x400d.backup" >"$1/log" 2>&1 {REMOVER_PIPE}>&- &
     inquiry_pid=$!
     until x400ctl --socket "$1/db/ctl" --json status >/dev/null 2>&1; do
         if ! kill -0 "$inquiry_pid" 2>/dev/null; then
             cat "$1/log" >&2
-            fail "nothing was restored: x400d cannot open the store in the backup"
+            refuse "x400d cannot open the store in the backup"
         fi
         sleep 0.2
     done
 }
 
 restore_mailbox() { # FILE MAILBOX
-    local site socket directory
+    local site socket
     site=$(describe_mta "$CONFIG")
     socket=$(values_of socket <<<"$site")
     [ -n "$socket" ] || fail "the configuration in $CONFIG cannot be read"
-    x400ctl --socket "$socket" --json status >/dev/null || fail "nothing was restored: x400d must be running"
-    WORK=$(make_temporary_directory "$TEMP") || fail "cannot write to $TEMP; set TMPDIR to another directory"
-    remove_at_exit "$WORK"
+    x400ctl --socket "$socket" --json status >/dev/null || refuse "x400d must be running"
     trap finish_mailbox_restore EXIT
     unpack_archive "$1"
-    has_part x400d || fail "nothing was restored: $1 does not contain the store"
+    has_part x400d || refuse "$1 does not contain the store"
     [ "${KIND[x400d]}" = store ] ||
-        fail "nothing was restored: a PostgreSQL dump must first be loaded into a spare database; see restore-mailbox in x400-backup(8)"
+        refuse "a PostgreSQL dump must first be loaded into a spare database; see restore-mailbox in x400-backup(8)"
     require_temporary_space "$(size_kib "$WORK/x400d.backup")"
-    directory=$(make_temporary_directory "$TEMP")
-    remove_at_exit "$directory"
-    start_inquiry "$directory" "$site"
-    x400ctl --socket "$socket" mailbox restore --from-socket "$directory/db/ctl" "${MAILBOX_OPTIONS[@]}" -- "$2"
+    SCRATCH=$(make_temporary_directory "$TEMP")
+    remove_at_exit "$SCRATCH"
+    write_scratch_node_file "$SCRATCH/db" "$(values_of user <<<"$site")" "$(values_of server <<<"$site")"
+    start_inquiry "$SCRATCH"
+    x400ctl --socket "$socket" mailbox restore --from-socket "$SCRATCH/db/ctl" "${MAILBOX_OPTIONS[@]}" -- "$2"
 }

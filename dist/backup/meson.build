@@ -1,6 +1,7 @@
 backup_modules = ['archive.bash', 'channels.bash', 'checks.bash', 'clients.bash', 'common.bash',
   'copy.bash', 'drop.bash', 'files.bash', 'mailbox.bash', 'pacemaker.bash', 'postgresql.bash',
-  'privileges.bash', 'restore.bash', 'save.bash', 'services.bash', 'site.bash', 'sqlite.bash', 'states.bash']
+  'privileges.bash', 'restore.bash', 'save.bash', 'services.bash', 'site.bash', 'sqlite.bash', 'states.bash',
+  'verify.bash']
 install_data(backup_modules, install_dir: datadir / 'x400d/backup', install_mode: 'rw-r--r--')
 
 values = configuration_data({'modules': ' '.join(backup_modules), 'moduledir': datadir / 'x400d/backup'})

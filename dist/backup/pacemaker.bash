@@ -20,7 +20,7 @@ find_resources() { # XPATH-CONDITION
 find_cluster() {
     local parameter="instance_attributes/nvpair[@name='config']"
     grep -qs 'provider="x400d"' /var/lib/pacemaker/cib/cib.xml || return 0
-    [ "$(crm_node -q)" = 1 ] || fail "nothing was restored: Pacemaker must be running on this node, with quorum"
+    [ "$(crm_node -q)" = 1 ] || refuse "Pacemaker must be running on this node, with quorum"
     cibadmin -Q >"$WORK/cib.xml"
     mta_resource=$(find_resources "@provider='x400d' and @type='x400d' and
         ($parameter/@value='$CONFIG' or (not($parameter) and '$CONFIG'='$SYSTEM_CONFIG'))")

@@ -167,9 +167,12 @@ can_restore_database() { # NODE-THAT-MAY-STILL-RUN
 print_restoring_sql() {
     local schema from until forever=$((~(1 << 63)))
     schema=$(schema_name) from=$(date -ur "$WORK/stamp" +%FT%TZ)
-    # The role may have no right to create its schema, so an existing schema is only emptied.
+    # The role may have no right to create its schema, so an existing schema is only emptied. Its revocations of
+    # tokens are carried over (src/management/tokens/tokens.h), if they can be read.
     echo "BEGIN; SET client_min_messages = error; DO \$\$ DECLARE old TEXT; BEGIN
         IF to_regnamespace('\"$schema\"') IS NULL THEN CREATE SCHEMA \"$schema\"; END IF;
+        BEGIN CREATE TEMP TABLE revoked AS SELECT * FROM \"$schema\".notes WHERE topic = 'token-revoked';
+        EXCEPTION WHEN OTHERS THEN CREATE TEMP TABLE revoked (topic BYTEA, name BYTEA, until_ms BIGINT, json BYTEA); END;
         FOR old IN SELECT o.type || ' IF EXISTS ' || o.identity FROM pg_depend, pg_identify_object(classid, objid, 0) o
             WHERE refobjid = to_regnamespace('\"$schema\"') AND o.type IN ('table', 'sequence', 'function') ORDER BY 1 DESC
         LOOP EXECUTE 'DROP ' || old; END LOOP; END \$\$;"
@@ -179,7 +182,9 @@ print_restoring_sql() {
     # This note raises the alert, and gives the companion services the period that was lost, even if no
     # node remembers its own commits (src/store/postgresql/node/lost_commits.h). x400d parses its text.
     until=$(date -ud '1 second' +%FT%TZ)
-    echo "INSERT INTO \"$schema\".notes (topic, name, until_ms, json) VALUES ('lost-commits', '0', $forever,
+    echo "DELETE FROM \"$schema\".notes WHERE topic IN ('token', 'token-use') AND name IN (SELECT name FROM pg_temp.revoked);
+        INSERT INTO \"$schema\".notes SELECT * FROM pg_temp.revoked ON CONFLICT DO NOTHING;
+        INSERT INTO \"$schema\".notes (topic, name, until_ms, json) VALUES ('lost-commits', '0', $forever,
         'what the site stored from $from to $until; it was restored')
         ON CONFLICT (topic, name) DO UPDATE SET until_ms = excluded.until_ms, json = excluded.json; COMMIT;"
 }

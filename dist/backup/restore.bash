@@ -45,23 +45,23 @@ roll_back() {
 choose_units() {
     local unit
     if [[ -s $WORK/unsaved && ${#NAMED_PARTS[@]} = 0 ]]; then
-        fail "nothing was restored: this backup lacks $(paste -sd ' ' "$WORK/unsaved"); specify the parts to restore"
+        refuse "this backup lacks $(paste -sd ' ' "$WORK/unsaved"); specify the parts to restore"
     fi
     for unit in "${NAMED_PARTS[@]}"; do
         stands_for_several_parts "$unit" || has_part "$unit" ||
-            fail "nothing was restored: this backup does not contain $unit"
+            refuse "this backup does not contain $unit"
     done
     if names_word services && grep -qsvxF x400d "$WORK/unsaved"; then
-        fail "nothing was restored: this backup lacks $(paste -sd ' ' "$WORK/unsaved"); specify each service to restore"
+        refuse "this backup lacks $(paste -sd ' ' "$WORK/unsaved"); specify each service to restore"
     fi
     for unit in "${COMPANIONS[@]}" x400d; do
         is_wanted "$unit" || continue
-        command -v "${PROGRAM[$unit]}" >/dev/null || fail "nothing was restored: install ${PROGRAM[$unit]} first"
+        command -v "${PROGRAM[$unit]}" >/dev/null || refuse "install ${PROGRAM[$unit]} first"
         if [ "$EUID" = 0 ] && has_link_of_user "${STATE[$unit]}"; then
-            fail "nothing was restored: a symbolic link in the path ${STATE[$unit]} is not owned by root"
+            refuse "a symbolic link in the path ${STATE[$unit]} is not owned by root"
         fi
         if [[ $unit == x400d && ! -e $CONFIG ]] && has_part files && ! is_wanted files; then
-            fail "nothing was restored: $CONFIG does not exist; specify the part \"files\" too"
+            refuse "$CONFIG does not exist; specify the part \"files\" too"
         fi
         units+=("$unit")
     done
@@ -171,6 +171,7 @@ restore_companion() { # UNIT
     fi
     restore_channel "$1" files-in
     restore_channel "$1" files-out
+    renew_bind_mounts "$1"
 }
 
 restore_units() {
@@ -195,21 +196,25 @@ restore_units() {
     list_units_out_of_service "${units[@]}"
 }
 
-restore() { # FILE [PART...]
-    NAMED_PARTS=("${@:2}")
-    WORK=$(make_temporary_directory "$TEMP") || refuse "cannot write to $TEMP; set TMPDIR to another directory"
-    remove_at_exit "$WORK"
-    trap finish_restore EXIT
+# Unpacks the archive, and runs the checks that do not depend on the state of the programs.
+prepare_restore() { # FILE
     unpack_archive "$1"
     choose_units
-    [ ! -e "$WORK/partial" ] ||
-        echo "This partial backup of $(date -ur "$WORK/stamp" +%FT%TZ) contains: $(paste -sd ' ' "$WORK/partial")"
     find_own_node
     if has_part files; then
         unpack_files
         find_own_files "${units[@]}"
     fi
     require_restorable_site "${units[@]}"
+}
+
+restore() { # FILE [PART...]
+    NAMED_PARTS=("${@:2}")
+    trap finish_restore EXIT
+    prepare_restore "$1"
+    [ ! -e "$WORK/partial" ] ||
+        echo "This partial backup of $(date -ur "$WORK/stamp" +%FT%TZ) contains: $(paste -sd ' ' "$WORK/partial")"
+    ! is_wanted x400d || require_acceptable_store
     if [ ${#units[@]} = 0 ]; then
         has_space_to_restore || exit 1
         ! has_part files || restore_files

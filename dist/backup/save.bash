@@ -5,7 +5,6 @@
 # A partial backup has only the parts that the command line names. It is not reported to x400d, unless it finds
 # the store damaged, and it never takes the place of a full backup.
 
-SCRATCH=''       # a private directory in which an SQLite store is compacted and verified
 spare_kib=262144 # stays free, because the backup may be on the same disk as the store
 problems=''      # why this backup does not count
 inventory=''     # the output of "x400d --inventory"

@@ -108,50 +108,13 @@ list_units_out_of_service() { # RESTORED-UNIT...
 
 # ---- finding programs that still run -----------------------------------------------------------------
 
-# For a process in a container, the same path may be another directory. A directory that has been removed
-# may still be in use.
-processes_in() { # DIRECTORY
-    local pid root
-    for pid in $(find /proc/[0-9]*/fd -lname "$1/*" 2>/dev/null | cut -d / -f 3 | uniq); do
-        root=/proc/$pid/root
-        if [[ $root$1 -ef $1 || (! -e $root$1 && $root -ef /) ]]; then
-            echo "$pid"
-        fi
-    done
-    hidden_lock_holders "$1/state.db"
-    hidden_lock_holders "$1/.work/lock"
-}
-
-# Our daemons hide their open files from a caller without CAP_SYS_PTRACE: an ordinary user, or root in a
-# container. Anybody can read /proc/locks, which names a file as MAJOR:MINOR:INODE. On btrfs only the mount
-# table has the device number that is used there.
-hidden_lock_holders() { # FILE
-    local device wanted pid file
-    [ -e "$1" ] || return 0
-    device=$(findmnt -rnfo MAJ:MIN -d backward -T "$1" || stat -Lc %Hd:%Ld "$1")
-    printf -v wanted %02x:%02x:%s "${device%:*}" "${device#*:}" "$(stat -Lc %i "$1")"
-    while read -r _ _ _ _ pid file _; do
-        if [[ $file == "$wanted" && $pid != -1 && ! -e /proc/$pid/root ]]; then
-            echo "$pid"
-        fi
-    done <<<"$(cat /proc/locks)" | sort -u
-}
-
-store_holder() {
-    local key value
-    while IFS=$'\t' read -r key value; do
-        [ "$key" != holder ] || echo "$value"
-    done < <(x400d -c "$CONFIG" --list-site 2>/dev/null)
-}
-
 are_stopped() { # UNIT...
     local unit users
     for unit; do
         if [ "$unit" = x400d ]; then
-            users=$(store_holder)
+            users=$(describe_mta "$CONFIG" 2>/dev/null | values_of holder)
         else
-            users=$(processes_in "$(realpath -m "${STATE[$unit]}")" | paste -sd ' ')
-            users=${users:+process $users}
+            users=$(x400d -c "$CONFIG" --users-of "$(realpath -m "${STATE[$unit]}")" | paste -sd ,) || return
         fi
         [ -z "$users" ] || report_obstacle "${STATE[$unit]} is in use by $users: stop $unit first" || return
     done

@@ -79,7 +79,7 @@ why_not_intact() { # UNIT
 list_missing_files() { # UNIT
     local member count=0
     while IFS= read -r member; do
-        case $member in */ | .work/* | */status/* | seal.* | *.new) continue ;; esac
+        case $member in */ | .work/* | */status/* | seal.* | .instance | *.new) continue ;; esac
         ! is_set_aside_in_drop "$1" "$member" || continue
         echo "${STATE[$1]}/$member: missing; it may have been processed since the backup"
         count=$((count + 1))
@@ -94,7 +94,10 @@ keep_state() { # UNIT
         echo "$1: kept; its records are intact and include changes made since the backup"
     else
         echo "$1: kept; restoring its missing folders: ${lost[*]}"
-        restore_lost_drop_folders "$1" "${lost[@]}"
+        # The rest of the directory stays open to the user of x400drop, so that user writes.
+        install_drop_folders '' "$1" "${lost[@]/#/./}" ||
+            note_shortfall "the folders of $1 are NOT completely restored; copy them from $1.tar in the backup"
+        sync -f "${STATE[$1]}"
     fi
     list_missing_files "$1"
 }
@@ -117,17 +120,18 @@ restore_gateway_database() { # WRITER UNIT
 
 # backups.txt is moved away first and written last, so that half a state never counts as intact.
 replace_state() { # UNIT
-    local unit=$1 directory=${STATE[$1]} archive=$WORK/$1.tar writer aside
+    local unit=$1 directory=${STATE[$1]} archive=$WORK/$1.tar writer aside=''
     writer=$(writer_for_directory "$directory" "$archive")
     close_directory "$writer" "$directory"
-    aside=$(set_aside "$writer" "$directory" "$directory/backups.txt" "$directory"/{*,.[!.]*,..?*})
-    [ "${KIND[$unit]}" != database ] || restore_gateway_database "$writer" "$unit"
     if [ "${PROGRAM[$unit]}" = x400drop ]; then
-        extract_drop_folders "$writer" "$unit"
+        install_drop_folders "${writer:-root}" "$unit" || exit 1
+        echo "$unit: mail that an application may already have collected will go to restored-in"
     else
+        aside=$(set_aside "$writer" "$directory" "$directory/backups.txt" "$directory"/{*,.[!.]*,..?*})
+        [ "${KIND[$unit]}" != database ] || restore_gateway_database "$writer" "$unit"
         extract "$writer" "$directory" "$archive" --exclude ./backups.txt
-        reopen_directory "$writer" "$directory" "$archive"
     fi
+    reopen_directory "$writer" "$directory" "$archive"
     sync -f "$directory"
     tar -xOf "$archive" ./backups.txt | append_in_state "$writer" "$unit" backups.txt
     sync -f "$directory"
@@ -135,4 +139,15 @@ replace_state() { # UNIT
     # A gateway has checked its database above.
     [ "${KIND[$unit]}" = database ] || check_state "$unit" ||
         note_shortfall "the state of $unit was already damaged when it was saved"
+}
+
+# A bind mount has failed if its source was missing at boot, and is dead if its source has been deleted since.
+renew_bind_mounts() { # UNIT
+    local source target
+    while read -r source target; do
+        printf -v source %b "$source" && printf -v target %b "$target"
+        [[ $source/ == "${STATE[$1]%/}"/* && -d $source && ! -L $source && ! $source -ef $target ]] || continue
+        umount -l "$target" 2>/dev/null || :
+        mount "$target" || note_shortfall "$source is NOT mounted on $target"
+    done < <(findmnt --fstab -O bind -rno SOURCE,TARGET)
 }

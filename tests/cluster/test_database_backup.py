@@ -1,17 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400-backup with a store in PostgreSQL."""
 import json
+import os
 import re
 import subprocess
 import tarfile
+import tempfile
 import time
 
 from harness import postgresql
 from harness.api import Api
-from harness.backup import backup, holding, path_with
+from harness.backup import backup, holding, path_with, repack
 from harness.mta import wait_for
+from harness.pki import Certificate
 from harness.site import Place, site
 from test_restored import ask
+from upgrade.clock import Calendar
 
 FORGETFUL = 20601
 
@@ -163,3 +167,70 @@ def test_a_suitable_client_is_chosen_or_asked_for(database, world, tmp_path):
     said = backup(node, 'restore', file, 'x400d', status=1)
     assert 'nothing was restored' in said and 'too old to read a dump of pg_dump 99' in said
     node.start()
+
+
+def test_revoked_tokens_stay_revoked(database, world, tmp_path):
+    london, file = Place('london'), tmp_path / 'site.tar'
+    store = f'postgresql://postgres@/x400d?host={database.data}'
+    node = world.mta(london, site(london, []), 'node', store=store).start()
+    for name in 'leaked', 'good':
+        ask(node, 'token', 'create', name, 'ann')
+    backup(node, 'save', file)
+    ask(node, 'token', 'revoke', 'leaked')
+    for _ in range(2):
+        node.stop()
+        backup(node, 'restore', file, 'x400d')
+        assert [token['name'] for token in ask(node.start(), 'token', 'list')] == ['good']
+
+
+def test_a_dump_is_verified_in_a_temporary_server(database, world, tmp_path):
+    def verify(archive, status):
+        return backup(node, 'verify', archive, status=status, prefix=['env', f'TMPDIR={scratch}'])
+
+    london, file = Place('london'), tmp_path / 'site.tar'
+    store = f'postgresql://postgres@/x400d?host={database.data}'
+    node = world.mta(london, site(london, []), 'node', store=store).start()
+    ask(node, 'send', '--from', 'ann', '--to', 'bob', '--text', 'hello')
+    wait_for(lambda: ask(node, 'mailbox', 'list', 'bob'), 'the delivery')
+    backup(node, 'save', file)
+    # The server's user must be able to enter the directory.
+    with tempfile.TemporaryDirectory(dir='/tmp') as scratch:
+        os.chmod(scratch, 0o711)
+        said = verify(file, 0)
+        assert 'mailbox entries: 1, queued: 0' in said and 'takeover' not in said
+        database.sql('UPDATE x400.objects SET content = set_byte(content, 0, 0)')
+        backup(node, 'save', file, status=1)
+        node.stop()
+        repack(file, 'truncate -s -200 x400d.backup')
+        for archive in file, tmp_path / 'site.tar.incomplete':
+            assert 'these parts cannot be restored: x400d' in verify(archive, 1)
+            backup(node, 'restore', archive, 'x400d', status=1)
+        assert not os.listdir(scratch)
+
+
+def test_a_standby_is_told_whether_it_could_take_over(database, world, tmp_path):
+    london, file = Place('london'), tmp_path / 'other-services.tar'
+    store = f'postgresql://postgres@/x400d?host={database.data}'
+    node = world.mta(london, site(london, []), 'node', store=store).start()
+    authority = Certificate(tmp_path, 'authority', 'basicConstraints=CA:TRUE')
+    own, of_console = authority.issue('own'), authority.issue('console')
+    ask(node, 'set', london.stack, f'certificate={own.path}', f'private-key={own.key}')
+    (node.directory / 'admin.yaml').write_text(f'certificate: {of_console.path}\nstate: {tmp_path}/console')
+    backup(node, 'save', file, 'files', 'services')
+    node.stop()
+    node.config.write_text(json.dumps({**json.loads(node.config.read_text()), 'node-name': 'standby'}))
+
+    of_console.path.unlink()  # The restore of the services would bring it.
+    said = backup(node, 'verify', file)
+    assert re.search(r'A takeover would work now.* lose the last \d+ (s|min)', said) and 'is old' not in said
+    calendar = Calendar(tmp_path / 'calendar')
+    calendar.advance(2 * 3600)
+    assert 'This copy is old' in backup(node, 'verify', file, prefix=calendar.prefix)
+
+    key = own.key.rename(tmp_path / 'key')
+    assert f'{own.key}: missing on this host' in backup(node, 'verify', file, status=1)
+    key.rename(own.key)
+    for text, words in (authority.issue('own', days=(-9, -2)).path.read_text(), 'expired'), ('', 'damaged'):
+        own.path.write_text(text)
+        said = backup(node, 'verify', file, status=1)
+        assert f'{own.path}: {words}' in said and 'would NOT work' in said

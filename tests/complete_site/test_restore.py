@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The whole site is lost, and is restored on a bare host as docs/guide/backup.md describes."""
+"""The site is restored as docs/guide/backup.md describes: after its loss, in place, and on new hardware."""
 import re
+
+import pytest
 
 from harness.mta import wait_for
 
 from . import guide, services
-from .forms import ActiveActive
+from .conftest import needs_site
+from .forms import FORMS, ActiveActive
 from .ledger import Exemption
 
 ARCHIVE = '/var/backups/site.tar'
@@ -39,6 +42,7 @@ def active_units(host):
 def restore(site, archive):
     spare = site.add_bare_host()
     spare.write(ARCHIVE, archive)
+    assert 'can be restored' in spare.shell(guide.block('backup', 'Testing a backup'))
     said = spare.shell(guide.block('backup', 'Restore'))
     print(said)
     assert not active_units(spare)
@@ -87,3 +91,54 @@ def test_the_site_is_lost_and_restored(site_class, tmp_path, same_day):
             spare.shell(f'x400ctl node forget {node.name}')
         spare.shell('x400ctl events ack --filter acked:no; systemctl start x400-backup x400-sync')
         site.wait_healthy()
+
+
+def mount_partner_folders(site, host):
+    """The application then reaches its folders only through the mounts of the guide's SFTP recipe."""
+    application = site.traffic['folders']
+    mount = re.search(r'^mkdir.*^mount.*?\n', guide.block('folder-access', 'SFTP'), re.S | re.M)[0]
+    for partner in application.partners.values():
+        host.shell(mount.replace('bistro-sftp', 'sftp').replace('bistro', partner))
+    application.SPOOL = '/srv/sftp'
+
+
+@pytest.mark.parametrize('form', [pytest.param(form, marks=needs_site(form))
+                                  for form in ('single-host', 'active-active')])
+def test_a_restore_with_a_mounted_folder(form, tmp_path, same_day):
+    def exchange():
+        traffic.send_round()
+        traffic.check()
+
+    with FORMS[form](tmp_path) as site:
+        traffic, host = site.traffic, site.service_host()
+        traffic.paths = [path for path in traffic.paths if 'folders' in path[:2]]
+        mount_partner_folders(site, host)
+        exchange()
+        for damage, parts, words in ((':', 'files x400drop', 'x400drop: restored'),
+                                     ('rm -r /var/spool/x400drop/bistro', '', 'missing folders: bistro')):
+            host.shell(f'x400-backup save {ARCHIVE}; {damage}')
+            with traffic.crash():
+                assert words in host.shell(f'x400-backup restore {ARCHIVE} {parts}')
+                host.wait_until('x400ctl node ready && echo ready')
+            exchange()
+        assert not host.shell('find /var/spool/x400drop -path "*/out/*"')
+
+
+@needs_site()
+def test_a_single_host_moves_to_new_hardware(tmp_path, same_day):
+    """The applications of the drop folders are stopped, as the guide says, but other mail keeps coming."""
+    with FORMS['single-host'](tmp_path) as site:
+        traffic, old = site.traffic, site.main_host
+        paths = traffic.paths
+        traffic.paths = [path for path in paths if 'folders' not in path[:2] and 'internet' not in path[:2]]
+        with traffic.flowing():
+            traffic.wait_flowing()
+            old.shell(guide.quoted('backup', 'x400ctl node drain'))
+            old.shell(guide.block('backup', 'Moving to new hardware'))
+        archive = old.shell('cat /var/backups/move.tar', b'')
+        site.lose_all_hosts()
+        spare = restore(site, archive)
+        open_aftn_channels(site, spare)
+        traffic.paths = paths
+        traffic.send_round()
+        traffic.check()

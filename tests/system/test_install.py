@@ -86,7 +86,7 @@ BELOW_PREFIX = {
     **{f'share/x400d/backup/{name}.bash': DATA
        for name in ('archive', 'channels', 'checks', 'clients', 'common', 'copy', 'drop', 'files', 'mailbox',
                     'pacemaker', 'postgresql', 'privileges', 'restore', 'save', 'services', 'site', 'sqlite',
-                    'states')},
+                    'states', 'verify')},
     **{f'share/man/{page}': DATA for page in MANUALS},
 }
 SCRIPTS = ('sbin/x400gw-postfix', 'sbin/x400-backup')

@@ -58,3 +58,10 @@ def zero_page(database, name):
     with open(database, 'r+b') as file:
         file.seek((page - 1) * size)
         file.write(bytes(size))
+
+
+def repack(archive, script):
+    """Runs the script among the members of the archive, and corrects their checksums."""
+    subprocess.run(f'mkdir parts; cd parts; tar -xf ../{archive.name}; {script}\nrm SHA256SUMS;'
+                   f'sha256sum * >SHA256SUMS; tar -cf ../{archive.name} *; rm -r ../parts',
+                   shell=True, cwd=archive.parent, check=True)

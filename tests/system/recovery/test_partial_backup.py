@@ -202,6 +202,40 @@ def test_a_full_disk_leaves_the_keys_of_the_standby_whole(mta, standby, tmp_path
         assert here.stat().st_mode == there.stat().st_mode
 
 
+def test_the_standby_gets_the_files_behind_links(mta, standby, tmp_path):
+    here, there = mta.directory, standby.root / mta.directory.relative_to(tmp_path)
+    renewed, own = tmp_path / 'renewed', standby.root / 'own.pem'
+    renewed.mkdir()
+    there.mkdir(parents=True)
+    for name, target in ('tls', renewed), ('mta.pem', renewed / 'mta.pem'), ('dangling', tmp_path / 'none'):
+        (here / name).symlink_to(target)
+        (there / name).symlink_to(standby.root / 'missing')  # as a plain tar leaves it
+    for text in 'old', 'new':
+        (renewed / 'mta.pem').write_text(text)
+        standby.copy()
+        assert (there / 'mta.pem').read_text() == (there / 'tls/mta.pem').read_text() == text
+
+    # After a switch, the other host is the one whose certificate is renewed.
+    own.write_text('newest')
+    (there / 'mta.pem').unlink()
+    (there / 'mta.pem').symlink_to(own)
+    standby.copy()
+    assert (there / 'mta.pem').is_symlink() and own.read_text() == 'newest'
+    os.utime(own, (0, 0))
+    standby.copy()
+    assert (there / 'mta.pem').read_text() == 'new' and own.read_text() == 'newest'
+
+
+def test_the_node_file_of_a_retired_service_is_renamed_on_the_standby(mta, standby, tmp_path):
+    there = standby.root / mta.directory.relative_to(tmp_path)
+    there.mkdir(parents=True)
+    for name in 'aftn-G2.yaml', 'inquiry.yaml', mta.config.name:
+        (there / name).touch()
+    standby.copy()
+    assert [path.name for path in there.glob('*.retired')] == ['aftn-G2.yaml.retired']
+    assert (there / 'drop.yaml').exists()
+
+
 def test_a_restore_that_begins_during_a_copy_does_not_reach_the_standby(mta, standby):
     """Its marker would keep x400d from starting at a takeover."""
     marker = mta.directory / 'unfinished-restore'

@@ -22,7 +22,7 @@ x400-backup save /tmp/site.tar
 
 @pytest.mark.needs('systemd', 'namespaces')
 @pytest.mark.parametrize('folders', ['/var/spool/x400drop', '/var/log/x400drop/elsewhere'])
-def test_a_restore_stops_starts_and_enables_the_unit(tmp_path, folders):
+def test_a_restore_restarts_the_unit_or_names_it(tmp_path, folders):
     def shell(script):
         done = machine.run('sh', '-ec', f'PATH=$PATH:/usr/local/sbin folders={folders}\n{script}')
         assert done.returncode == 0, done.stdout + done.stderr
@@ -37,7 +37,7 @@ def test_a_restore_stops_starts_and_enables_the_unit(tmp_path, folders):
         assert machine.property('x400drop-remote', 'MainPID') not in ('0', before)
         shell("""systemctl disable --now x400d x400drop-remote; rm -r /etc/x400drop $folders
                  rm /etc/systemd/system/x400drop-remote.service.d/override.conf; systemctl daemon-reload
-                 x400-backup restore /tmp/site.tar
+                 x400-backup restore /tmp/site.tar | grep -o 'systemctl enable.*' | sh
                  systemctl is-enabled x400drop-remote; systemctl is-active x400drop-remote
                  test -e $folders/p/restored-out/order""")
         assert machine.property('x400drop-remote', 'Nice') == '7'

@@ -2,11 +2,10 @@
 """x400-backup brings the files that a gateway needs, and refuses a restore that would fail halfway."""
 import json
 import shutil
-import subprocess
 
 import pytest
 
-from harness.backup import backup, path_with
+from harness.backup import backup, path_with, repack
 
 
 @pytest.fixture
@@ -26,13 +25,6 @@ def x(crossing, tmp_path):
 def configure(x, **changes):
     settings = {**x.gateway.node, 'tls': 'off', 'passphrase-file': str(x.secret), **changes}
     x.node_file.write_text(json.dumps(settings))
-
-
-def repack(x, script):
-    """Runs the script among the members of the archive."""
-    subprocess.run(f'mkdir parts; cd parts; tar -xf ../site.tar; {script}; rm SHA256SUMS;'
-                   'sha256sum * >SHA256SUMS; tar -cf ../site.tar *; rm -r ../parts',
-                   shell=True, cwd=x.archive.parent, check=True)
 
 
 def refusal(x, *parts, **options):
@@ -75,7 +67,7 @@ def test_a_node_file_that_does_not_fit_is_refused(x, tmp_path):
     x.node_file.write_text('{')
     assert 'cannot be read' in refusal(x, 'x400gw')
     x.node_file.unlink()
-    repack(x, f'tar -f files.tar --delete .{x.node_file}')
+    repack(x.archive, f'tar -f files.tar --delete .{x.node_file}')
     assert 'create that file first' in refusal(x, 'x400gw')
 
 
@@ -84,7 +76,8 @@ def test_settings_with_which_x400d_cannot_run_are_refused(x, tmp_path):
     x.mta.config.write_text(json.dumps({**settings, 'store': str(tmp_path / 'moved')}))
     assert f'specifies {tmp_path}/moved' in refusal(x, 'x400d')
     x.mta.config.write_text(json.dumps(settings))
-    repack(x, f'''mkdir f; tar -C f -xf files.tar; sed -i '1s/{{/{{"user": "departed",/' f{x.mta.config};
+    repack(x.archive, f'''mkdir f; tar -C f -xf files.tar
+                  sed -i '1s/{{/{{"user": "departed",/' f{x.mta.config};
                   tar -C f -cf files.tar .; rm -r f''')
     for parts in (), ('files',):
         said = refusal(x, *parts)
@@ -92,7 +85,7 @@ def test_settings_with_which_x400d_cannot_run_are_refused(x, tmp_path):
 
 
 def test_a_bad_store_is_refused_on_a_bare_host(x):
-    repack(x, 'truncate -s 2000 x400d.backup')
+    repack(x.archive, 'truncate -s 2000 x400d.backup')
     x.mta.stop()
     shutil.rmtree(x.mta.directory)
     assert 'x400d rejects the saved store' in backup(x.mta, 'restore', x.archive, status=1)
@@ -109,7 +102,8 @@ def test_a_file_in_place_of_a_directory_is_refused(x):
 
 @pytest.mark.needs('root')
 def test_a_missing_account_is_refused(x):
-    repack(x, 'mkdir s; tar -C s -xf x400gw.tar; tar -C s --owner departed:4711 -cf x400gw.tar .; rm -r s')
+    repack(x.archive,
+           'mkdir s; tar -C s -xf x400gw.tar; tar -C s --owner departed:4711 -cf x400gw.tar .; rm -r s')
     assert 'the user departed, which does not exist' in refusal(x, 'x400gw')
 
 
@@ -138,7 +132,7 @@ def test_an_interrupted_restore_of_a_gateway_does_not_stop_x400d(x, tmp_path):
 def test_the_marker_in_a_backup_is_not_restored(x):
     marker = x.mta.directory / 'unfinished-restore'
     marker.touch()
-    repack(x, f'tar -C / -rf files.tar .{marker}')
+    repack(x.archive, f'tar -C / -rf files.tar .{marker}')
     marker.unlink()
     backup(x.mta, 'restore', x.archive, 'files')
     assert not marker.exists()

@@ -68,6 +68,7 @@ def blocks(page):
     if page.startswith('backup'):
         gateways = re.search(r'^## Gateways.*?(?=^## )', text, re.S | re.M)[0]
         text = gateways if page == 'backup#gateways' else text.replace(gateways, '')
+        text = re.sub(r'^## Moving to new.*?(?=^## )', '', text, flags=re.S | re.M)  # This needs two hosts.
     if page == 'swim':
         text = text.replace('/queues/', rabbitmq.RabbitMq.address(''))
     found = re.findall(r'^```(\w*)\n(.*?)^```', text, re.S | re.M)
