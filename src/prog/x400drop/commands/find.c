@@ -280,6 +280,26 @@ static void mention_other_failed_files(const struct query *query, const struct m
     }
 }
 
+/* Each partner has its own control references and file names, so criteria that were meant for one
+ * partner can also select another partner's files. Returns false after printing the error. */
+static bool check_partner_is_clear(const struct query *query, const struct matches *matches)
+{
+    const char *first = matches->items[0].cell[COLUMN_PARTNER];
+
+    if (query->criteria.wanted[COLUMN_PARTNER])
+        return true;
+    for (const struct match *m = matches->items; m < matches->items + matches->count; m++) {
+        if (strcmp(m->cell[COLUMN_PARTNER], first) == 0)
+            continue;
+        complain(EXIT_FAILURE,
+                 "nothing was done, because files of several partners match, such as %s and %s; "
+                 "add --partner NAME, or --partner '*' for all partners",
+                 first, m->cell[COLUMN_PARTNER]);
+        return false;
+    }
+    return true;
+}
+
 static int act_on(struct drop *d, const struct query *query, const struct matches *matches)
 {
     if (query->json)
@@ -292,6 +312,8 @@ static int act_on(struct drop *d, const struct query *query, const struct matche
         return explain_no_match(d, query, matches);
     if (query->command == QUERY_FIND)
         return EXIT_SUCCESS;
+    if (!check_partner_is_clear(query, matches))
+        return EXIT_FAILURE;
     if (query->command == QUERY_WITHDRAW)
         return withdraw_matches(d, matches);
     /* The command will fail if the search was incomplete, and a script may then repeat it. */
