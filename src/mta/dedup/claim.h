@@ -38,6 +38,7 @@ enum mta_fact {
     MTA_FACT_FOR_NAMED,   /* for a recipient addressed by the originator, who kept no copy */
     MTA_FACT_FOR_UNNAMED, /* for a recipient added by a list, or one who kept a copy */
     MTA_FACT_COPIED,      /* a mail rule has copied the message to the address */
+    MTA_FACT_ENTERED,     /* only noted: this address has put an entry into its mailbox */
 };
 
 /* The kinds of result that an originator gets once each. The numbers are part of the stored

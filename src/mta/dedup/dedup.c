@@ -100,8 +100,25 @@ static struct mta_claim copy_claim(struct mta_work *w, uint32_t recipient, const
     return claim;
 }
 
-/* A later copy is recognized without its history of list expansions, because 1984 P1 drops that.
- * But a mailbox that the originator names twice in one envelope gets two copies. */
+static struct mta_claim entry_note(struct mta_work *w, uint32_t recipient)
+{
+    struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_ENTERED);
+
+    claim.number = 0;
+    return claim;
+}
+
+/* A sender cannot know that two addresses belong to one mailbox, and an application would process
+ * both entries. But each addressee of a distress message must acknowledge it, and X.411 requires a
+ * delivery for an address that the originator has repeated. */
+static bool needs_another_entry(struct mta_work *w, uint32_t recipient)
+{
+    if (mta_work_is_expanded(w))
+        return false;
+    return w->next_history.is_distress || mta_claim_is_noted(w, entry_note(w, recipient));
+}
+
+/* A later copy is recognized without its history of list expansions, because 1984 P1 drops that. */
 bool mta_dedup_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
 {
     const struct mta_claim served = copy_claim(w, recipient, dn, MTA_FACT_SERVED);
@@ -110,7 +127,7 @@ bool mta_dedup_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
     if (w->kind != STORE_MESSAGE)
         return false;
     if (mta_claim_exists(w, served))
-        return mta_work_is_expanded(w) || mta_claim_is_stored(w, served) ||
+        return !needs_another_entry(w, recipient) || mta_claim_is_stored(w, served) ||
                mta_claim_exists(w, by_list);
     if (!by_list.converted)
         return false;
@@ -127,6 +144,8 @@ void mta_dedup_note_copy(struct mta_work *w, uint32_t recipient, const char *dn,
         mta_claim_add(w, by_list);
     else if (is_submitted_here(w) && mta_work_envelope(w)->recipients.count == 1 && w == w->root)
         return; /* there is no other copy */
+    else if (w != w->root || mta_work_envelope(w)->recipients.count > 1)
+        mta_claim_note(w, entry_note(w, recipient));
     mta_claim_insist(w, served);
 }
 

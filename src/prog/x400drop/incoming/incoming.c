@@ -53,8 +53,10 @@ static int unpack_unless_duplicate(struct drop *d, struct arrival *a)
 
     if (x4_json_text_is(a->entry, "kind", "message"))
         error = duplicate_check(d, a, &is_duplicate);
-    if (!is_duplicate)
-        return error ? error : unpack_and_commit(d, a);
+    if (!error && !is_duplicate)
+        error = unpack_and_commit(d, a);
+    if (error || !(is_duplicate || a->is_further_copy))
+        return error;
     LOG_EVENT(
         d->log, clock_wall_ms(), EVENT_DROP_REPEATED,
         EV_STR("partner", partner_with_address(d, x4_json_text(a->entry, "originator"))->name),
@@ -235,11 +237,12 @@ static int publish(struct drop *d, const char *key)
 
     if (error) /* A missing manifest means that there are no files left to publish. */
         return error == X4_ENOTFOUND ? X4_OK : error;
-    error = folders_make_for(d, x4_json_text_or(manifest, "partner", ""), false);
+    /* This comes first, so that a further copy is recognised even while "in" is not writable. */
+    error = duplicate_remember(d, manifest);
+    if (!error)
+        error = folders_make_for(d, x4_json_text_or(manifest, "partner", ""), false);
     for (size_t i = 0; !error && i < json_array_size(files); i++)
         error = publish_file(d, key, manifest, json_string_value(json_array_get(files, i)));
-    if (!error)
-        error = duplicate_remember(d, x4_json_text_or(manifest, "fingerprint", ""));
     if (!error)
         error = notification_send(d, key, manifest);
     json_decref(manifest);

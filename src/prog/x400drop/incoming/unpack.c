@@ -382,15 +382,16 @@ int unpack(struct drop *d, const struct arrival *arrival)
     if (error)
         return error;
     manifest = json_pack(
-        "{s:s, s:s, s:s*, s:O*, s:b, s:b, s:[], s:{}}", "partner", all.partner->name, "fingerprint",
-        arrival->fingerprint.text, "mts-id", x4_json_text(arrival->entry, "mts-id"), "submitted-ms",
-        json_object_get(origin, "arrival-ms"), PREVIOUSLY_FETCHED, arrival->was_fetched_before,
-        "bounce", all.is_bounce, "files", "truncated");
+        "{s:s, s:s, s:s, s:s*, s:O*, s:b, s:b, s:[], s:{}}", "partner", all.partner->name,
+        "fingerprint", arrival->fingerprint.text, "message-fingerprint",
+        arrival->message_fingerprint.text, "mts-id", x4_json_text(arrival->entry, "mts-id"),
+        "submitted-ms", json_object_get(origin, "arrival-ms"), PREVIOUSLY_FETCHED,
+        arrival->was_fetched_before, "bounce", all.is_bounce, "files", "truncated");
     if (!drop_has_provider(d))
         json_object_set(manifest, "accepted-ms", json_object_get(arrival->entry, "arrival-ms"));
     if (arrival->was_unfetched)
         json_object_set_new(manifest, "unfetched-ms", json_integer(clock_wall_ms()));
-    for (size_t i = 0; !error && i < all.count; i++)
+    for (size_t i = 0; !error && !arrival->is_further_copy && i < all.count; i++)
         error = write_piece(d, arrival, &all, i, manifest);
     if (!error)
         error = file_save_json(d->context, path_of(UNPACKING "/" MANIFEST), manifest);
