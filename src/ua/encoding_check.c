@@ -100,19 +100,12 @@ struct ua_encoding_check ua_check_text_encoding(struct slice utf8)
     if (!begin_check(utf8, &check) || check.declared.set == CHARSET_UTF8)
         return check;
     if (check.declared.set == CHARSET_NONE || ua_has_set_switch(utf8))
-        explain(&check, "but is sent in UTF-8, because x400d cannot convert",
-                first_outside(utf8, CHARSET_ASCII), "encode the data yourself and attach it");
+        explain(&check, "to which x400d cannot convert", first_outside(utf8, CHARSET_ASCII),
+                "encode the data yourself and attach it");
     else
-        explain(&check, "but is sent in UTF-8, because the declared encoding lacks",
-                first_outside(utf8, check.declared.set), "replace that character");
+        explain(&check, "which lacks", first_outside(utf8, check.declared.set),
+                "replace that character");
     return check;
-}
-
-static bool is_vda(const struct ipm_source *text)
-{
-    enum edi_verdict verdict;
-
-    return vda_check(text, &verdict) == X4_OK && verdict != EDI_OTHER;
 }
 
 static bool is_recodable(const struct ipm_source *utf8)
@@ -120,7 +113,7 @@ static bool is_recodable(const struct ipm_source *utf8)
     struct ipm_declared_encoding declared;
     enum charset set;
 
-    if (ipm_declared_encoding(utf8, &declared) || !(declared.is_xml || is_vda(utf8)))
+    if (ipm_declared_encoding(utf8, &declared) || !(declared.is_xml || vda_is_file(utf8)))
         return false;
     return ipm_verbatim_set(utf8, &set) == X4_OK && set != CHARSET_ASCII;
 }
@@ -169,19 +162,6 @@ bool ua_has_recodable_part(struct slice content)
     found = has_recodable_part(&source, 0, &arena);
     arena_free(&arena);
     return found;
-}
-
-bool ua_is_vda_with_bare_lf(struct slice utf8)
-{
-    const struct ipm_source text = ipm_source_of(&utf8);
-
-    if (!is_vda(&text))
-        return false;
-    for (size_t i = 1; i < utf8.len; i++) {
-        if (utf8.p[i] == '\n' && utf8.p[i - 1] != '\r')
-            return true;
-    }
-    return false;
 }
 
 struct ua_encoding_check ua_check_file_encoding(struct slice octets)

@@ -20,7 +20,5 @@ bool ua_is_recodable(struct slice utf8);
 bool ua_has_recodable_part(struct slice content);
 #define UA_RECODABLE                                                                               \
     "non-ASCII data such as XML or VDA, which a connector may convert to another encoding"
-/* Returns true for VDA records whose line ends would change, because a text is sent with CR LF. */
-bool ua_is_vda_with_bare_lf(struct slice utf8);
 /* Returns true if the text has ESC, SO or SI, which switch the character set in general text. */
 bool ua_has_set_switch(struct slice text);

@@ -282,18 +282,16 @@ static bool read_heading(struct ua_form *f)
     return true;
 }
 
-static struct ipm_new_part read_text(struct ua_form *f, struct slice text)
+static bool read_text(struct ua_form *f, struct slice text, struct ipm_new_part *part)
 {
     const struct ua_encoding_check check = ua_check_text_encoding(text);
 
     if (*check.problem)
-        add_warning(f, "the text %s", check.problem);
-    else if (ua_is_recodable(text))
+        return refuse(f, "text", "the text %s", check.problem);
+    if (ua_is_recodable(text))
         add_warning(f, "the text is " UA_RECODABLE "; to prevent that, attach it with send-as");
-    else if (ua_is_vda_with_bare_lf(text))
-        add_warning(f, "the text is VDA data, and is sent with CR LF instead of LF; to prevent "
-                       "that, attach it with send-as");
-    return ua_text_part(text, UA_TYPED);
+    *part = ua_text_part(text, UA_TYPED);
+    return true;
 }
 
 /* A sender who chooses the body part would rather get a non-delivery report than a conversion. */
@@ -372,8 +370,8 @@ static bool read_body(struct ua_form *f)
 
     if (json_array_size(files) > UA_PARTS_MAX - 2)
         return refuse(f, "attachments", "at most %d files are allowed", UA_PARTS_MAX - 2);
-    if (text.len > 0)
-        *part++ = read_text(f, text);
+    if (text.len > 0 && !read_text(f, text, part++))
+        return false;
     JSON_FOR_AT(i, file, files) {
         json_int_t length;
         const char *name;

@@ -248,13 +248,6 @@ static json_t *forwarded_json(struct reader *r, const struct ipm_opened_part *pa
     return out;
 }
 
-static json_t *charset_json(struct reader *r, const struct ipm_opened_part *part)
-{
-    struct ipm_verbatim exact;
-
-    return ipm_extract_verbatim(part, &r->arena, &exact) ? NULL : json_string(exact.charset);
-}
-
 static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i, const char *above,
                          const struct ats *ats)
 {
@@ -262,19 +255,17 @@ static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i,
     struct ipm_view view = ipm_view_part(c, i, &r->arena);
     const char *path = arena_printf(&r->arena, "%s%s%zu", above, *above ? "." : "", i + 1);
     const char *problem = ipm_warning(part, &r->arena);
-    struct ipm_source download;
+    struct ipm_verbatim download;
     json_t *out = NULL;
 
-    if (!problem)
-        problem = ipm_recoding_warning(part, &r->arena);
     if (i == 0 && ats->header_len)
         r->shortened |= ats_text(c, ats, &r->arena, &view.part.data) != X4_OK;
-    if (path && ipm_extract(part, IPM_EXTRACT_USUAL, &r->arena, &download) == X4_OK)
-        out = json_pack("{s:s, s:s, s:s, s:I, s:o*, s:s*, s:s*, s:o*}", "path", path, "type",
+    if (path && ipm_extract_verbatim(part, &r->arena, &download) == X4_OK)
+        out = json_pack("{s:s, s:s, s:s, s:I, s:s*, s:o*, s:s*, s:s*, s:o*}", "path", path, "type",
                         part->about.type, "name", ipm_file_name(part, i, &r->arena), "length",
-                        (json_int_t)download.len, "text", part_text_json(r, &view), "note",
-                        view.note, "problem", problem, "forwarded", forwarded_json(r, part, path));
-    json_object_set_new(out, "charset", charset_json(r, part));
+                        (json_int_t)download.octets.len, "charset", download.charset, "text",
+                        part_text_json(r, &view), "note", view.note, "problem", problem,
+                        "forwarded", forwarded_json(r, part, path));
     json_object_set_new(out, "security-label", ua_marking(ipm_part_marking(part)));
     r->shortened |= !out;
     return out;
@@ -428,8 +419,7 @@ int ua_find_part(struct slice content, const char *path, struct arena *arena, st
     return X4_ENOTFOUND;
 }
 
-int ua_extract(struct slice content, const char *path, bool is_exact, struct arena *arena,
-               struct ua_download *out)
+int ua_extract(struct slice content, const char *path, struct arena *arena, struct ua_download *out)
 {
     struct ua_part found;
     const int error = ua_find_part(content, path, arena, &found);
@@ -439,7 +429,5 @@ int ua_extract(struct slice content, const char *path, bool is_exact, struct are
     *out = (struct ua_download){.name = ipm_file_name(found.part, found.index, arena)};
     if (!out->name)
         return X4_ENOMEM;
-    if (is_exact)
-        return ipm_extract_verbatim(found.part, arena, &out->data);
-    return ipm_extract(found.part, IPM_EXTRACT_USUAL, arena, &out->data.octets);
+    return ipm_extract_verbatim(found.part, arena, &out->data);
 }

@@ -41,9 +41,8 @@ int ua_find_part(struct slice content, const char *path, struct arena *arena, st
 
 struct ua_download {
     const char *name;
-    struct ipm_verbatim data; /* has a charset only for the exact octets of a text */
+    struct ipm_verbatim data; /* has a charset only for a text */
 };
-/* Finds a body part like ua_find_part(), and extracts it with ipm_extract_verbatim() if is_exact is
- * set, and otherwise with ipm_extract(). */
-int ua_extract(struct slice content, const char *path, bool is_exact, struct arena *arena,
+/* Finds a body part like ua_find_part(), and extracts it with ipm_extract_verbatim(). */
+int ua_extract(struct slice content, const char *path, struct arena *arena,
                struct ua_download *out);

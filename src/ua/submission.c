@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "ipm/open/interchange.h"
 #include "ipm/open/open.h"
+#include "ipm/open/vda.h"
 #include "ipm/write/write.h"
 #include "oraddr/charset.h"
 #include "text/ascii_text.h"
@@ -64,6 +65,7 @@ struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin)
     const struct ua_encoding_check check = ua_check_text_encoding(utf8);
     const bool is_convertible = check.declared.set != CHARSET_NONE && !*check.problem;
 
+    part.is_data = vda_is_file(&text);
     if (ipm_interchange_head(&text, &head) || !(head.is_one || check.declared.is_xml))
         return part;
     part.is_data = head.is_one; /* XML parsers accept the usual CR LF. */

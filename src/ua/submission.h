@@ -27,9 +27,9 @@ bool ua_subject_fits(const char *subject);
 bool ua_subject_is_teletex(const char *subject);
 
 enum ua_text_origin { UA_TYPED, UA_FROM_FILE };
-/* Returns the body part for a text. An EDI interchange keeps its line ends. An interchange or XML
- * document from a file is not recoded. A typed one is written in the encoding that it declares, or
- * else in UTF-8; use encoding_check.h to warn about that. */
+/* Returns the body part for a text. EDI interchanges and VDA records keep their line ends. An
+ * interchange or XML document from a file is not recoded. A typed one is written in the encoding
+ * that it declares; refuse it first if it does not fit (encoding_check.h). */
 struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin);
 /* For a part whose data is a content to forward, sets its kind to message or notification. The
  * errors are those of ipm_open(). */

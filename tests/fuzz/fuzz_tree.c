@@ -53,8 +53,7 @@ static void check_parts(struct slice in, const json_t *reading)
     if (!last)
         return;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (ua_extract(in, json_string_value(json_object_get(last, "path")), false, &arena,
-                   &download) ||
+    if (ua_extract(in, json_string_value(json_object_get(last, "path")), &arena, &download) ||
         download.data.octets.len != number_of(last, "length"))
         abort();
     arena_free(&arena);

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "ipm/open/interchange.h"
+#include "ipm/open/vda.h"
 #include "text/text_file.h"
 #include "text/utf8.h"
 #include "ua/encoding_check.h"
@@ -36,10 +37,11 @@ static bool check_text(const char *what, struct slice text)
     return false;
 }
 
-static void warn_of_encoding(const char *what, struct ua_encoding_check check)
+static int check_encoding(const char *what, struct ua_encoding_check check, const char *alternative)
 {
     if (*check.problem)
-        complain(0, "warning: %s %s", what, check.problem);
+        return complain(EXIT_USAGE, "%s %s%s", what, check.problem, alternative);
+    return EXIT_DONE;
 }
 
 static int add_text(struct draft *draft, const char *text)
@@ -52,8 +54,7 @@ static int add_text(struct draft *draft, const char *text)
     *part = ua_text_part(slice_str(text), UA_TYPED);
     if (!check_text("--text", part->data))
         return EXIT_USAGE;
-    warn_of_encoding("the text", ua_check_text_encoding(part->data));
-    return EXIT_DONE;
+    return check_encoding("the text", ua_check_text_encoding(part->data), "");
 }
 
 /* A message or a notification, whichever the content is. */
@@ -67,15 +68,17 @@ static int check_forwarded(const char *what, struct ipm_new_part *part)
                     x4_strerror(error));
 }
 
-/* Replaces a saved text by clean UTF-8. An interchange is data, so it keeps its line ends. False:
+/* Replaces a saved text by clean UTF-8. Interchanges and VDA records keep their line ends. False:
  * the user has been told why it is no text. */
 static bool make_text(const char *path, struct buf *data)
 {
     struct text_file_fault fault;
+    struct slice saved = buf_view(data);
+    const struct ipm_source source = ipm_source_of(&saved);
     struct buf text;
 
-    if (ipm_begins_interchange(buf_view(data)))
-        return check_text(path, buf_view(data));
+    if (ipm_begins_interchange(saved) || vda_is_file(&source))
+        return check_text(path, saved);
     buf_init(&text, TEXT_FILE_ROOM(data->len));
     fault = text_file_decode(buf_view(data), &text);
     if (!fault.why && !ipm_begins_interchange(buf_view(&text))) {
@@ -145,7 +148,8 @@ static int add_file(struct draft *draft, enum ipm_part_kind kind, const char *pa
         return EXIT_USAGE;
     if (kind == IPM_PART_TEXT) {
         *part = ua_text_part(buf_view(data), UA_FROM_FILE);
-        warn_of_encoding(path, ua_check_file_encoding(part->data));
+        return check_encoding(path, ua_check_file_encoding(part->data),
+                              "; to send the file as it is, use --attach");
     }
     return kind == IPM_PART_MESSAGE ? check_forwarded(path, part) : EXIT_DONE;
 }

@@ -194,6 +194,13 @@ static size_t list_block(void *state, struct slice in, bool more, struct buf *ou
     return in.len;
 }
 
+bool vda_is_file(const struct ipm_source *file)
+{
+    enum edi_verdict verdict;
+
+    return vda_check(file, &verdict) == X4_OK && verdict != EDI_OTHER;
+}
+
 int vda_list(const struct ipm_source *file, edi_visit_fn *visit, void *ctx)
 {
     struct lister lister = {visit, ctx};

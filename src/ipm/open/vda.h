@@ -11,6 +11,9 @@
  * EDI_TRUNCATED.
  */
 int vda_check(const struct ipm_source *file, enum edi_verdict *verdict);
+/* Returns true if the file begins with a VDA header record. Its fields are found by their columns,
+ * so neither its character set nor its line ends may be changed. */
+bool vda_is_file(const struct ipm_source *file);
 /* Reads a whole VDA file, and visits each transmission. Its reference is the new transmission
  * number, and its type is the number of the recommendation, such as 4905. */
 int vda_list(const struct ipm_source *file, edi_visit_fn *visit, void *ctx);

@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/scan.h"
 #include "ipm/open/declared_encoding.h"
+#include "ipm/open/vda.h"
 #include "ipm/types/types.h"
 #include "ipm/write/verbatim_text.h"
 #include "text/control.h"
@@ -154,6 +155,13 @@ static int find_xml(const struct ipm_opened_part *part, struct arena *arena,
     return error || actual == CHARSET_UTF8 ? error : X4_ENOTFOUND;
 }
 
+/* Like ipm_interchange(), for VDA records. */
+static int find_vda(const struct ipm_opened_part *part, struct arena *arena,
+                    struct ipm_verbatim *out)
+{
+    return vda_is_file(&part->data) ? ipm_verbatim(part, arena, out) : X4_ENOTFOUND;
+}
+
 int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, struct arena *arena,
                 struct ipm_source *out)
 {
@@ -161,6 +169,8 @@ int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, str
         struct ipm_verbatim data;
         int error = ipm_interchange(part, arena, &data);
 
+        if (error == X4_ENOTFOUND)
+            error = find_vda(part, arena, &data);
         if (error == X4_ENOTFOUND)
             error = find_xml(part, arena, &data);
         if (!error)

@@ -24,7 +24,7 @@ struct slice ipm_file_charset(const struct ipm_opened_part *part);
 const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena);
 
 enum ipm_extraction {
-    IPM_EXTRACT_USUAL,    /* convert text to UTF-8, unless it is EDI or XML, or has a warning */
+    IPM_EXTRACT_USUAL, /* convert text to UTF-8, unless it is EDI, VDA or XML, or has a warning */
     IPM_EXTRACT_ORIGINAL, /* keep all text in its original encoding */
 };
 /* Returns the octets to save for a part: the file, the text or the forwarded content. For an

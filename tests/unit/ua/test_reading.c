@@ -3,7 +3,9 @@
 #include "../mts/ber_text.h"
 #include "forms.h"
 
+#include "ipm/show/extract.h"
 #include "ipm/write/write.h"
+#include "text/ascii_text.h"
 #include "ua/reading.h"
 
 static struct slice with_a_file(void)
@@ -25,43 +27,42 @@ static void a_forwarded_file_is_found_by_its_path(void **state)
                 "{'kind':'message','from':{'address':'" ANN "'},'id':{'local':'id1'},"
                 "'shortened':false,'parts':[{'text':'FYI'},{'forwarded':{'subject':'Plan','parts':"
                 "[{'text':'See'},{'path':'2.2','name':'a.bin','length':3,'text':null}]}}]}");
-    assert_int_equal(ua_extract(content, "2.2", false, &arena, &download), X4_OK);
+    assert_int_equal(ua_extract(content, "2.2", &arena, &download), X4_OK);
     assert_string_equal(download.name, "a.bin");
     assert_same(all_of(&download.data.octets), S("\1\2\3"));
     for (size_t i = 0; i < COUNT(wrong); i++)
-        assert_int_equal(ua_extract(content, wrong[i], false, &arena, &download), X4_ENOTFOUND);
+        assert_int_equal(ua_extract(content, wrong[i], &arena, &download), X4_ENOTFOUND);
 }
 
-static void expect_download_in_utf8(const char *utf8, enum charset sent_in, bool has_problem)
+/* The export of x400ctl converts a text for people, but a download never does. */
+static void expect_export_in_utf8(const char *utf8, enum charset sent_in, bool has_warning)
 {
     const struct ipm_new_part part = {IPM_PART_TEXT, slice_str(utf8), .sets = 1u << sent_in};
     const struct ipm_message message = {.this_ipm.local = "1", .parts = &part, .part_count = 1};
     struct ipm_written written;
+    struct ipm_source exported;
     struct ua_download download;
-    json_t *reading;
+    struct ua_part found;
 
     assert_int_equal(ipm_write(&message, &arena, &written), X4_OK);
-    assert_int_equal(ua_extract(all_of(&written.content), "1", false, &arena, &download), X4_OK);
-    assert_same(all_of(&download.data.octets), slice_str(utf8));
-    reading = ua_reading(all_of(&written.content), NOW_MS);
-    assert_int_equal(
-        json_object_get(json_array_get(json_object_get(reading, "parts"), 0), "problem") != NULL,
-        has_problem);
-    json_decref(reading);
+    assert_int_equal(ua_find_part(all_of(&written.content), "1", &arena, &found), X4_OK);
+    assert_int_equal(ipm_extract(found.part, IPM_EXTRACT_USUAL, &arena, &exported), X4_OK);
+    assert_same(all_of(&exported), slice_str(utf8));
+    assert_int_equal(ipm_recoding_warning(found.part, &arena) != NULL, has_warning);
+    assert_int_equal(ua_extract(all_of(&written.content), "1", &arena, &download), X4_OK);
+    assert_int_equal(slice_eq(all_of(&download.data.octets), slice_str(utf8)),
+                     text_is_ascii(slice_str(utf8)));
 }
 
-static void xml_that_was_recoded_as_text_is_downloaded_in_utf8(void **state)
+static void xml_that_was_recoded_as_text_is_exported_in_utf8(void **state)
 {
     (void)state;
-    expect_download_in_utf8("<?xml version='1.0' encoding='utf-8'?><a>ü</a>", CHARSET_8859_1,
-                            false);
-    expect_download_in_utf8("<?xml version='1.0' encoding='utf-16'?><a>ü</a>", CHARSET_8859_1,
-                            true);
-    expect_download_in_utf8("<?xml version='1.0' encoding='iso-8859-1'?><a>ü</a>", CHARSET_T61,
-                            true);
-    expect_download_in_utf8("<?xml version='1.0' encoding='iso-8859-1'?><a>u</a>", CHARSET_T61,
-                            false);
-    expect_download_in_utf8("<a>ü</a>", CHARSET_T61, false);
+    expect_export_in_utf8("<?xml version='1.0' encoding='utf-8'?><a>ü</a>", CHARSET_8859_1, false);
+    expect_export_in_utf8("<?xml version='1.0' encoding='utf-16'?><a>ü</a>", CHARSET_8859_1, true);
+    expect_export_in_utf8("<?xml version='1.0' encoding='iso-8859-1'?><a>ü</a>", CHARSET_T61, true);
+    expect_export_in_utf8("<?xml version='1.0' encoding='iso-8859-1'?><a>u</a>", CHARSET_T61,
+                          false);
+    expect_export_in_utf8("<a>ü</a>", CHARSET_T61, false);
 }
 
 static void any_content_gives_a_reading(void **state)
@@ -150,7 +151,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_heading_gives_its_label_to_reader_and_reply),
         TEST(a_forwarded_file_is_found_by_its_path),
-        TEST(xml_that_was_recoded_as_text_is_downloaded_in_utf8),
+        TEST(xml_that_was_recoded_as_text_is_exported_in_utf8),
         TEST(any_content_gives_a_reading),
         TEST(a_reply_can_repeat_the_octets_of_a_subject),
         TEST(a_reader_is_told_whom_a_reply_misses),

@@ -23,10 +23,8 @@ MAIL(GET, "/v1/mail/inbox", CONTENTS, NONE, JSON, mail_list, HERE(ALWAYS),
 MAIL(GET, "/v1/mail/inbox/{id}", CONTENTS, NONE, JSON, mail_get, HERE(ALWAYS),
      "Get a message, receipt or report; the entry is not changed", PARAMS(MAIL_MAILBOX))
 MAIL(GET, "/v1/mail/inbox/{id}/part", CONTENTS, NONE, OCTETS, mail_get_part, HERE(ALWAYS),
-     "Download an attachment or another body part",
-     PARAMS(MAIL_MAILBOX, {"path", "string", "the part's 'path', such as 2", .need = API_REQUIRED},
-            {"exact", "boolean", "true returns the sender's bytes; by default, ordinary text is "
-                                 "converted to UTF-8"}))
+     "Download an attachment or another body part, with the bytes that the sender has sent",
+     PARAMS(MAIL_MAILBOX, {"path", "string", "the part's 'path', such as 2", .need = API_REQUIRED}))
 MAIL(GET, "/v1/mail/inbox/{id}/content", CONTENTS, NONE, OCTETS, mail_get_content, HERE(ALWAYS),
      "Download the undecoded content, whatever its type and size", PARAMS(MAIL_MAILBOX))
 MAIL(POST, "/v1/mail/inbox/{id}/receipt", MAILBOX, NONE, JSON, mail_send_receipt, HERE(ALWAYS),

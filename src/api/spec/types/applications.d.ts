@@ -118,7 +118,7 @@ declare namespace Api {
      * gets an error instead if the failure is temporary, and its retry sends the missing copies.
      */
     stopped?: string;
-    /** Problems with the sent message, such as data that does not fit its declared encoding. */
+    /** Problems with the sent message, such as a text that a connector may convert. */
     warnings?: string[];
   }
 
@@ -178,9 +178,9 @@ declare namespace Api {
     type: string;
     /** The file name. A name is generated if the sender gave none. */
     name: string;
-    /** The size in bytes of the download without `exact`. */
+    /** The size in bytes of the download. */
     length: Integer;
-    /** For a text: the character set of the download with `exact`, such as iso-8859-1. */
+    /** For a text: the character set of the download, such as iso-8859-1. */
     charset?: string;
     /** The text for display, with control characters replaced. Download the part to process it. */
     text?: string;
@@ -327,7 +327,7 @@ declare namespace Api {
   }
 
   interface PartHeaders {
-    /** For a text that is downloaded with `exact`: its character set. */
+    /** For a text: its character set. */
     'X400-Charset'?: string;
   }
 

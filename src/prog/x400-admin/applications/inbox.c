@@ -84,13 +84,7 @@ void mail_get(struct request *r, const char *entry)
 
 void mail_get_part(struct request *r, const char *entry)
 {
-    const struct slice exact = slice_str(request_parameter(r, "exact"));
-    const bool is_exact = scan_is(exact, "true") || scan_is(exact, "1");
-
-    if (is_exact || !slice_present(exact) || scan_is(exact, "false") || scan_is(exact, "0"))
-        decode_entry_part(r, entry, request_parameter(r, "path"), is_exact);
-    else
-        reply_field_error(r, 400, "exact", "must be true or false");
+    decode_entry_part(r, entry, request_parameter(r, "path"));
 }
 
 static void relay(struct request *r, const char *method, const char *entry, const char *suffix)

@@ -53,6 +53,10 @@ static enum MHD_Result check_parameter(void *ctx, enum MHD_ValueKind kind, const
     const struct api_param *param = find_parameter(r->route, name);
 
     (void)kind;
+    /* Clients of release 0.7 and 0.8 use this to ask for what is now the only form of a download.
+     */
+    if (r->route == API_ROUTE(mail_get_part) && strcmp(name, "exact") == 0)
+        return MHD_YES;
     if (!param)
         reply_field_error(r, MHD_HTTP_BAD_REQUEST, name,
                           "%s has no such parameter; remove it or check its spelling",

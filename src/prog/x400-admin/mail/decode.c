@@ -103,7 +103,7 @@ static bool run_job(struct request *request, enum job_kind kind, const char *arg
 static void answer(struct request *request, enum job_kind kind, const char *argument,
                    struct api_request source)
 {
-    const bool is_part = kind == JOB_PART || kind == JOB_EXACT_PART;
+    const bool is_part = kind == JOB_PART;
     struct job_result result = {.length = 0};
 
     if (!run_job(request, kind, argument, source, &result))
@@ -145,10 +145,9 @@ json_t *decode_entry(struct request *request, const char *entry)
     return decoded;
 }
 
-void decode_entry_part(struct request *request, const char *entry, const char *part, bool is_exact)
+void decode_entry_part(struct request *request, const char *entry, const char *part)
 {
-    answer(request, is_exact ? JOB_EXACT_PART : JOB_PART, part,
-           (struct api_request){"GET", "", entry, "/content"});
+    answer(request, JOB_PART, part, (struct api_request){"GET", "", entry, "/content"});
 }
 
 static void decode(struct request *request, enum job_kind kind, const char *argument,

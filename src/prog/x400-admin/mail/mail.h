@@ -21,7 +21,7 @@ bool select_mailbox(struct request *request, const char *field, const char *name
 /* Returns an InboxEntry, or NULL. */
 json_t *decode_entry(struct request *request, const char *entry);
 /* Replies with the download of a body part. */
-void decode_entry_part(struct request *request, const char *entry, const char *part, bool is_exact);
+void decode_entry_part(struct request *request, const char *entry, const char *part);
 
 void decode_tree(struct request *request);
 void decode_reading(struct request *request);

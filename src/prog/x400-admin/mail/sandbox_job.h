@@ -17,7 +17,6 @@ struct job {
         JOB_TREE,
         JOB_READING,
         JOB_PART,
-        JOB_EXACT_PART,
         JOB_SUBJECTS,
         JOB_RECEIPTS,
         JOB_COMPOSE,
@@ -39,7 +38,7 @@ struct job_result {
     int error;
     char field[64];   /* the invalid field, if a form is rejected */
     char text[1024];  /* an error message, a file name, or the warnings of a form */
-    char charset[48]; /* of an exact part; may be empty */
+    char charset[48]; /* of a text part; may be empty */
 };
 /* The result to report when a sandbox has exceeded one of its limits. */
 extern const struct job_result job_over_limit;

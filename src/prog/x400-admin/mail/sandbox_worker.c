@@ -103,7 +103,7 @@ static void send_part(int fd, const struct job *job, struct slice in)
     int error;
 
     arena_init(&arena, ARENA_MAX);
-    error = ua_extract(in, job->argument, job->kind == JOB_EXACT_PART, &arena, &download);
+    error = ua_extract(in, job->argument, &arena, &download);
     if (error)
         send_result(fd, (struct job_result){.error = error}, "body part not found", SLICE_NONE);
     else
@@ -192,7 +192,6 @@ void job_serve(int fd)
         case JOB_READING: send_json(fd, ua_reading(buf_view(&in), job.now_ms)); break;
         case JOB_SUBJECTS: send_json(fd, describe_heads(buf_view(&in), ua_subject)); break;
         case JOB_RECEIPTS: send_json(fd, describe_heads(buf_view(&in), received_json)); break;
-        case JOB_EXACT_PART:
         case JOB_PART: send_part(fd, &job, buf_view(&in)); break;
         case JOB_COMPOSE_AND_STAY:
         case JOB_COMPOSE: compose(fd, &job, buf_view(&in)); break;

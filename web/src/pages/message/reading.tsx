@@ -78,6 +78,7 @@ function Part({ part, source }: { part: Api.BodyPart; source: string }) {
         </a>
         <small>
           {size(part.length)}, {part.type}
+          {part.charset && `, ${part.charset}`}
         </small>
         {part.note && <small>{part.note}</small>}
         {part.problem && <State tone="warn">{part.problem}</State>}
