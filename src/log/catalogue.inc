@@ -777,7 +777,7 @@ EVENT(DROP_BOUNCE_SAVED, 20814, WARNING, X400,
       "{mts-id}: a bounce that changes no status file was stored as {partner}/bounces/{file}",
       "Read it, send the file again if necessary, and delete the files of the bounce.")
 EVENT(DROP_HELD, 20830, WARNING, X400, "{partner}/out/{file} was not sent: {detail}",
-      "Have the application that wrote the file complete or replace it, or delete the file. The check, edi-ids, hold-repeats and skip-leftovers settings determine which files may be sent.")
+      "Have the application that wrote the file complete or replace it, or delete the file. The check and edi-ids settings determine which files may be sent. To send a repeat or a leftover deliberately, add .resend to its name.")
 EVENT(DROP_MISCOUNTED, 20831, WARNING, X400,
       "{partner}/out/{file} was accepted although its trailer has an incorrect count or reference",
       "The partner may reject the file. Fix the application that wrote it. To hold such files, set check to counts.")

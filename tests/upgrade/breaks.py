@@ -16,6 +16,15 @@ BREAKS = {
         ('json-of-a-site', r'\.affected\.warnings array is gone'), ('api', r'^POST /v1/affected')],
     'A bulk release leaves mail that a rule holds': [],
     'Closing an AFTN case never abandons a message': [],
+    'x400drop always holds repeated interchanges and leftovers': [
+        ('documented-settings', '/x400drop/(hold-repeats|skip-leftovers) is gone')],
+    'x400drop has new defaults for keep-sent, retry-limit and overtake': [
+        ('documented-settings', '/x400drop/(keep-sent: 90|retry-limit: 240) instead of')],
+    "x400drop's resend and withdraw need the partner if several match": [],
+    "Downloads of body parts have the sender's bytes": [
+        ('routes', '/part: exact is gone'), ('api', '/part parameters.exact is gone'),
+        ('mail-api', '/part parameters.exact is gone')],
+    'A text must fit its declared encoding': [],
 }
 
 

@@ -51,6 +51,24 @@ def test_a_station_has_no_days_off(station):
     assert 'has been waiting in fdp/in' in drop.once().run('status')[1]
 
 
+def test_identical_messages_are_all_sent(station):
+    x, drop = station
+    for name in 'ab':
+        drop.put('fdp', name, file('METAR NIL', to=US))
+        results(drop, name, 'delivered')
+    assert arrived(drop.once()) == ['METAR NIL'] * 2
+
+
+def test_each_address_of_a_station_acknowledges_distress(station):
+    x, drop = station
+    second = 'IUTAMHAB'
+    x.mta.ctl('set', x.here.mailbox(US), f'addresses+={address(second)}')
+    x.centre.send(Message('MAYDAY', 'SS', (US, second), 'BCAAFTAA', '181031'))
+    wait_for(lambda: len(x.mta.entries(US)) == 2, 'both entries')
+    assert arrived(drop.once()) == ['MAYDAY']
+    assert {message.originator for message in x.centre.take(2)} == {US, second}
+
+
 def test_both_ways_with_results_and_receipts(station):
     x, drop = station
     drop.put('fdp', 'plan', f'FF BAAAFTAA\nBCAAFTAA\n312359 {US} REF 1\n(FPL-A\n -B) \nNNNN'.encode())

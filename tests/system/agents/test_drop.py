@@ -15,7 +15,7 @@ import pytest
 from harness import apdu, sanitizers
 from harness.api import Api
 from harness.ber import tlv
-from harness.drop import FAULTY, ORDER, Drop
+from harness.drop import FAULTY, ORDER, Drop, order
 from harness.mta import BUILD, HANGS, wait_for
 from harness.site import Place, site
 
@@ -64,7 +64,7 @@ def test_every_form_keeps_its_octets_and_is_followed_to_its_receipt(world):
                       (b'UNB\x1dUNOB\x1f1\x1cUNZ\x1d0\x1c\n\0\x1a', 'ia5-text', None),
                       ('a;€\n'.encode() * 9000, 'general-text', 'utf-8'),
                       (b'a;\x80\xe4\n', 'general-text', None)],
-             'ia5': [(ORDER, 'ia5-text', None)],
+             'ia5': [(order(2), 'ia5-text', None)],
              'file': [(ALL_OCTETS, 'file-transfer', None)],
              'binary': [(ALL_OCTETS, 'bilaterally-defined', None)]}
     for form, files in cases.items():
@@ -87,7 +87,7 @@ def test_every_form_keeps_its_octets_and_is_followed_to_its_receipt(world):
 
 def test_the_same_file_twice_is_two_messages_and_old_records_go(mta, drop):
     for _ in range(2):
-        os.utime(drop.put('bob', 'order.edi'), (1, 1))
+        os.utime(drop.put('bob', 'order.edi', b'a;b'), (1, 1))
         drop.once()
     assert len(mta.messages('bob')) == 2 and drop.states('bob') == ['delivered'] * 2
     old, new = drop.statuses('bob')
@@ -169,7 +169,7 @@ def test_a_large_file_lets_other_partners_go_first(mta):
     drop = Drop(mta, 'ann', {'a': {'addresses': [mta.place.user('bob')], 'send-as': 'file'},
                              'b': mta.place.user('ann')})
     for partner, name, size in ('b', 'small', 2), ('a', 'large', 4 << 20), ('a', 'later', 2):
-        drop.put(partner, name, bytes(size))
+        drop.put(partner, name, b'x' * size)
     # If its report arrives quickly, the first event of a file is "delivered" instead of "sent".
     files = [event['fields']['file'] for event in drop.once().events(20802)]
     assert list(dict.fromkeys(files)) == ['small', 'large', 'later']
@@ -178,14 +178,14 @@ def test_a_large_file_lets_other_partners_go_first(mta):
     assert [event['fields']['file'][-5:] for event in bob.events(20804)][1:] == ['large', 'later']
 
 
-@pytest.mark.parametrize('overtake, order', [('all', ['later', 'large', 'larger']),
+@pytest.mark.parametrize('overtake, names', [('all', ['later', 'large', 'larger']),
                                              ('none', ['large', 'larger', 'later'])])
-def test_small_files_overtake_large_ones(mta, overtake, order):
+def test_small_files_overtake_large_ones(mta, overtake, names):
     drop = Drop(mta, 'ann', {'a': {'addresses': [mta.place.user('bob')], 'send-as': 'file'}},
                 overtake=overtake)
     for name, size in ('large', 4 << 20), ('larger', 5 << 20), ('later', 2):
-        drop.put('a', name, bytes(size))
-    assert list(dict.fromkeys(event['fields']['file'] for event in drop.once().events(20802))) == order
+        drop.put('a', name, b'x' * size)
+    assert list(dict.fromkeys(event['fields']['file'] for event in drop.once().events(20802))) == names
 
 
 def test_once_lets_a_file_settle_that_a_slow_round_has_seen_late(mta):
@@ -285,7 +285,8 @@ def test_names_from_outside_stay_in_the_folder(mta, drop, tmp_path):
         assert re.fullmatch(rf'\d{{8}}T\d{{6}}Z-\d+-00[23]-{expected}', file)
     records = 'seen', 'received'
     left = [p.name for p in drop.folders.rglob('*') if p.is_file() and p.parent.name not in records]
-    assert sorted(left) == ['.health', 'clock', 'end-of-run', 'identity', 'lock', 'mailbox']
+    assert sorted(left) == ['.health', 'clock', 'end-of-run', 'identity', 'kept-without-limit', 'lock',
+                            'mailbox']
 
 
 def test_a_folder_that_is_a_link_holds_up_only_its_own_mail(mta, drop, tmp_path):

@@ -8,7 +8,7 @@ import re
 import pytest
 
 from harness.disk import MIB, Disk
-from harness.drop import FAULTY, ORDER, SAFE, Drop, RemoteDrop, edifact
+from harness.drop import FAULTY, ORDER, Drop, RemoteDrop, edifact, order
 from harness.mta import wait_for
 from harness.wire import Wire
 
@@ -39,7 +39,7 @@ def test_every_step(world, fault, recipient, end):
     unstruck = {'renameat', 'unlinkat', 'send', *['write', 'fsync', 'recv'] * (fault == 'FAIL_AT')}
     step, sweeps = 1, 1
     for number in itertools.count(1):
-        got, octets = [], ORDER + b'%d' % number
+        got, octets = [], order(number)
         drop.put('p', f'file{number}', octets)
         call = strike(drop, fault, step)
         unstruck.discard(call)
@@ -117,7 +117,7 @@ def test_every_step_of_a_batch(office):
 @pytest.mark.parametrize('fault', ['KILL_AT', 'FAIL_AT'])
 def test_every_step_leaves_a_complete_history(world, fault):
     mta = world.single()
-    drop = Drop(mta, 'ann', {'p': mta.place.user('ann')}, **SAFE).once()
+    drop = Drop(mta, 'ann', {'p': mta.place.user('ann')}).once()
     for step in itertools.count(1):
         name, octets = f'file{step}', edifact(step)
         drop.put('p', name, octets)
@@ -138,8 +138,8 @@ def test_every_step_leaves_a_complete_history(world, fault):
 @pytest.mark.needs('minutes')
 def test_every_step_of_a_withdrawal(world):
     mta = world.single()
-    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, **SAFE)
-    order = drop.put('p', 'order')
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')})
+    file = drop.put('p', 'order')
     for step in itertools.count(1):
         mta.ctl('set', mta.place.server, 'minimum-free-disk=60000000')
         assert drop.run('--once')[0] == 1 and drop.run('withdraw', '--state', 'waiting')[0] == 4
@@ -147,7 +147,7 @@ def test_every_step_of_a_withdrawal(world):
         is_struck = strike(drop, 'KILL_AT', step)
         assert drop.once().states('p') == ['refused'] * step
         assert drop.names('p/failed') == ['order'] and len(drop.names('p/status')) == step
-        (drop.folders / 'p/failed/order').rename(order)
+        (drop.folders / 'p/failed/order').rename(file)
         if not is_struck:
             break
     assert step > 5 and not mta.messages('bob')

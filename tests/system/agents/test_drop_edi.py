@@ -165,9 +165,10 @@ def test_the_header_chooses_the_partner(mta):
              ('unknown', order() + order('WERK'), 'different'), ('unknown', order()[:-1], 'no trailer'),
              ('c', order(), 'another partner, a'), ('a', order('NEW'), 'recipient NEW'),
              ('a', b'text', 'not an EDI'), ('a', order(count=2), 'incorrect count')]
-    for octets in map(order().decode().encode, ('utf-16-le', 'utf-16-be')):
+    for codec in 'utf-16-le', 'utf-16-be':
+        octets = order(reference=codec[-2:].upper()).decode().encode(codec)
         cases += [('unknown', octets, 'a'), ('b', octets[:-30], 'no trailer')]
-    cases += [('b', b'\0\x0aHelloWorld', 'b'), ('b', b'\0\0', 'b'), ('b', b'\0', 'no trailer')]
+    cases += [('b', b'\0\x0aHelloWorld', 'b'), ('b', b'\0\0x', 'b'), ('b', b'\0', 'no trailer')]
     for n, (folder, octets, _) in enumerate(cases):
         drop.put(folder, str(n), octets)
     drop.put('unknown', '12', order())
@@ -312,7 +313,7 @@ def test_a_truncated_vda_file_is_held(mta):
     cut = [vda(b'')[:20], vda(b'')[:256], vda(b'')[:-1], vda(b'\r\n')[:260], vda(b'\n', items=50)[:-120],
            vda(b'\n', width=0)[:50], vda(b'') + vda(b'')[:128]]
     for n, octets in enumerate(whole + cut):
-        drop.put('p', f'{n:02}', octets)
+        drop.put('p', f'{n:02}', octets.replace(b'00457', b'%05d' % n))
     drop.put('lax', 'cut', cut[1])
     assert drop.once().names('p/out') == [f'{n:02}' for n in range(len(whole), len(whole + cut))]
     assert all('VDA' in reason for reason in held(drop).values()) and not drop.names('lax/out')

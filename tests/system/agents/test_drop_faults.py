@@ -9,7 +9,7 @@ import pytest
 
 from harness.api import Api
 from harness.disk import MIB, Disk
-from harness.drop import ORDER, SAFE, Drop, RemoteDrop, edifact
+from harness.drop import ORDER, Drop, RemoteDrop, edifact
 from harness.mta import wait_for
 from harness.notified import Webhook, notify_by
 from upgrade.clock import Calendar
@@ -43,7 +43,7 @@ def plant(drop, path):
 
 @pytest.mark.parametrize('is_running', [False, True])
 def test_deleted_records_are_reported_and_release_no_repeat(mta, is_running):
-    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')}, **SAFE)
+    drop = Drop(mta, 'ann', {'p': mta.place.user('bob')})
     for name in 'ab':
         drop.put('p', name, edifact(1))
     with drop:

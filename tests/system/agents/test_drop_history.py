@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finding, keeping, resending and withdrawing interchanges, and the settings that setup writes."""
+"""Finding, keeping, resending and withdrawing interchanges."""
 import contextlib
 import csv
 import datetime
@@ -15,7 +15,7 @@ import pytest
 
 from harness.ber import ia5, tlv
 from harness.disk import MIB, Disk
-from harness.drop import SAFE, X400DROP, Drop, RemoteDrop, edifact, x12
+from harness.drop import X400DROP, Drop, RemoteDrop, edifact, x12
 from harness.mta import HANGS, wait_for
 from harness.site import Place, site
 from harness.tester import ipm
@@ -37,7 +37,7 @@ def mta(world):
 @pytest.fixture
 def drop(mta):
     """Its files come back to its own "in"."""
-    return Drop(mta, 'ann', {'p': {'addresses': [mta.place.user('ann')], 'send-as': 'file'}}, **SAFE)
+    return Drop(mta, 'ann', {'p': {'addresses': [mta.place.user('ann')], 'send-as': 'file'}})
 
 
 def passed(drop, **files):
@@ -170,7 +170,7 @@ def test_history_outlasts_the_status_file_and_then_expires(drop):
 
 
 def test_a_file_without_a_delivery_report_is_kept_too(mta):
-    drop = Drop(mta, 'ann', {'p': {'addresses': [mta.place.user('bob')], 'report': 'non-delivery'}}, **SAFE)
+    drop = Drop(mta, 'ann', {'p': {'addresses': [mta.place.user('bob')], 'report': 'non-delivery'}})
     drop.put('p', 'a')
     assert drop.once().run('resend', '--file', 'a')[0] == 0
     age(drop.once(), 31, '.work/followed/*')
@@ -206,7 +206,7 @@ def test_resend_asks_on_a_terminal(drop, answer, files):
 def test_commands_do_not_trust_what_users_can_write(mta, tmp_path):
     partners = {'p': mta.place.user('ann'),
                 'q': {'addresses': [mta.place.user('bob')], 'report': 'non-delivery'}}
-    drop, outside = Drop(mta, 'ann', partners, **SAFE), tmp_path / 'outside'
+    drop, outside = Drop(mta, 'ann', partners), tmp_path / 'outside'
     outside.mkdir()
     (outside / 'file').write_bytes(edifact(9))
     drop.put('q', 'private', edifact(2))
@@ -263,7 +263,7 @@ def test_a_repeated_interchange_is_held_until_it_is_renamed(drop):
 
 
 def test_a_failed_file_or_a_copy_for_another_partner_is_no_repetition(mta):
-    drop = Drop(mta, 'ann', {'a': mta.place.user('bob'), 'p': mta.place.user('nobody')}, **SAFE)
+    drop = Drop(mta, 'ann', {'a': mta.place.user('bob'), 'p': mta.place.user('nobody')})
     drop.put('a', 'order', edifact(1))
     passed(drop, order=edifact(1))
     status, said = drop.run('resend', '--partner', 'p')
@@ -292,7 +292,7 @@ def test_a_copy_of_a_withdrawn_order_is_no_repetition(mta, drop):
 
 
 def test_a_bounced_order_may_be_written_again(mta):
-    drop = Drop(mta, 'ann', {'p': mta.place.user('nobody')}, **SAFE)
+    drop = Drop(mta, 'ann', {'p': mta.place.user('nobody')})
     passed(drop, a=edifact(1))
     status, said = drop.run('find', '--state', 'failed')
     assert status == 3 and 'find --state not-delivered' in said and not drop.find('--state', 'failed')
@@ -305,7 +305,7 @@ def test_a_bounced_order_may_be_written_again(mta):
 def test_a_held_copy_leaves_when_the_original_bounces(office):
     mta = office.start().mta
     mta.ctl('connector', 'pause', mta.place.connector(office.peer.place))
-    drop = Drop(office.mta, 'ann', {'p': office.peer.user('tess')}, **SAFE)
+    drop = Drop(office.mta, 'ann', {'p': office.peer.user('tess')})
     for name in 'abc':
         drop.put('p', name, edifact(1))
     with drop:
@@ -378,7 +378,7 @@ def test_files_that_are_withdrawn_from_out_can_still_be_found(drop):
 
 
 def test_a_record_does_not_point_to_a_later_file_with_its_name(mta):
-    drop = Drop(mta, 'ann', {'p': mta.place.user('nobody')}, **SAFE)
+    drop = Drop(mta, 'ann', {'p': mta.place.user('nobody')})
     passed(drop, a=edifact(1))
     (drop.folders / 'p/failed/a').unlink()
     passed(drop, a=edifact(22))
@@ -411,7 +411,7 @@ def test_a_large_history_is_expired_once_a_day(drop):
     assert not drop.once().names('p/received')
 
 
-def test_leftovers_are_sent_only_with_the_earlier_defaults(drop):
+def test_leftovers_are_sent_only_on_request(drop):
     leftovers = {'Desktop.INI': b'[a]', '~$Orders.xlsx': b'\6j.doe', 'a.edi.bak': edifact(1),
                  'zeros.edi': bytes(4096), 'half.csv': b'a;b\n' * 20000 + bytes(600),
                  'half.edi': edifact(2) + bytes(4096)}
@@ -419,10 +419,10 @@ def test_leftovers_are_sent_only_with_the_earlier_defaults(drop):
               'c.xml': b'<order/>', 'padded.edi': edifact(1).ljust(512, b'\0')}
     assert passed(drop, **leftovers, **wanted) == list(wanted.values())
     assert '4 files are held' in drop.run('status')[1]
-    for key in SAFE:
-        del drop.settings[key.replace('_', '-')]
-    drop.configure()
-    assert len(passed(drop)) == len(leftovers) and len(drop.names('p/sent')) == 2 * len(wanted)
+    for name in 'a.edi.bak', 'half.csv':
+        (drop.folders / 'p/out' / name).rename(drop.folders / f'p/out/{name}.resend')
+    assert passed(drop) == [leftovers['a.edi.bak'], leftovers['half.csv']]
+    assert drop.run('resend', '--file', 'half.csv')[0] == 0 and passed(drop) == [leftovers['half.csv']]
 
 
 def test_an_oversized_file_is_refused_unread(drop):
@@ -450,7 +450,7 @@ def test_a_filling_disk_is_a_warning(mta, drop, tmp_path, monkeypatch):
         (disk.path / '.filling').write_bytes(bytes(int(3.7 * MIB)))
         assert 'WARNING - the disk' in drop.once().run('status')[1]
         wait_for(lambda: 'folders:disk-low' in str(mta.look('/v1/attention')), 'the alert')
-        drop.configure(keep_sent=0)
+        drop.configure(disk_alarm=0)
         assert drop.once().run('status')[0] == 0
 
 
@@ -514,7 +514,7 @@ def uploading(office):
     with Wire(office.start().address, office.port) as wire:
         partner = {'addresses': [office.user('bob')], 'send-as': 'file'}
         drop = RemoteDrop(office.mta, 'ann', {'p': partner}, wire.at)
-        drop.put('p', 'large', b'poison' + bytes(24 * MIB))
+        drop.put('p', 'large', b'poison' * (4 * MIB))
         drop.put('p', 'next')
         yield drop, wire
 
@@ -522,7 +522,7 @@ def uploading(office):
 @pytest.mark.parametrize('overtake', ['none', 'others'])
 def test_a_file_is_withdrawn_during_its_upload(office, uploading, overtake):
     drop, wire = uploading
-    drop.configure(overtake=overtake, keep_sent=90)
+    drop.configure(overtake=overtake)
     wire.bulk_may_pass.clear()
     with drop:
         wait_for(lambda: wire.has_met_bulk, 'the upload')
@@ -542,19 +542,17 @@ def backdate_deferral(drop):
 
 def test_a_file_that_is_never_accepted_is_given_up_but_not_in_an_outage(office, uploading):
     drop, wire = uploading
-    drop.configure(overtake='others')
     wire.cuts = lambda data: b'poison' in data
     assert [drop.run('--once')[0] for _ in range(6)] == [1] * 6
     backdate_deferral(drop)
-    drop.configure(retry_limit=240)
     assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting'], 'no other file was accepted'
-    del drop.settings['retry-limit']
     drop.settings['partners']['q'] = {'addresses': [office.user('cy')]}
-    drop.configure()
+    drop.configure(retry_limit=0)
     drop.put('q', 'other')
     assert drop.run('--once')[0] == 1 and not drop.names('q/out')
-    assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting'], 'there is no limit by default'
-    drop.configure(retry_limit=240)
+    assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting'], 'there is no limit'
+    del drop.settings['retry-limit']
+    drop.configure()
     wire.refused = range(1000)
     assert drop.run('--once')[0] == 1 and drop.states('p') == ['waiting']
     wire.refused = ()

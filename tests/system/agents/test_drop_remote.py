@@ -15,7 +15,7 @@ import pytest
 from harness import p3client as p3, p7client as p7, pki, rose, sanitizers, vectors
 from harness.apdu import orname, utc
 from harness.ber import integer, tlv
-from harness.drop import ORDER, X400DROP, Drop, RemoteDrop
+from harness.drop import ORDER, X400DROP, Drop, RemoteDrop, order
 from harness.mta import HANGS, wait_for
 from harness.scripted_server import ScriptedServer
 from harness.wire import Wire
@@ -218,12 +218,14 @@ def test_tls(office):
 def test_a_large_file_holds_nothing_up_and_outlasts_a_kill(office, wire):
     ann = folders(office, wire, **{'send-as': 'file'})
     bob, large = folders(office, wire, 'bob', 'ann', {'poll': 1}), os.urandom(24 << 20)
+    for drop in ann, bob:
+        drop.configure(overtake='all')
     wire.bulk_may_pass.clear()
     ann.put('p', 'large', large)
     with ann:
         wait_for(lambda: wire.has_met_bulk, 'it is under way')
         ann.put('p', 'small')
-        wait_for(lambda: ann.states('p') == ['delivered'], 'the small one')
+        wait_for(lambda: ann.states('p') == ['waiting', 'delivered'], 'the small one')
         ann.kill()
     wire.bulk_may_pass.set()
     assert ann.once().states('p') == ['delivered'] * 2
@@ -232,7 +234,7 @@ def test_a_large_file_holds_nothing_up_and_outlasts_a_kill(office, wire):
     ann.once()
     with bob:
         office.wait_entries('bob', 1)
-        assert [octets for octets, _ in bob.take('p')] == [ORDER] * 2
+        assert [octets for octets, _ in bob.take('p')] == [order(1), order(2)]
         wire.bulk_may_pass.set()
         office.wait_entries('bob', 0)
         assert bob.memory_kib() < 25 << 10
@@ -243,9 +245,7 @@ def test_a_large_file_holds_nothing_up_and_outlasts_a_kill(office, wire):
 @pytest.mark.threads
 def test_only_other_partners_pass_a_large_file(office, wire):
     ann, bob = folders(office, wire, **{'send-as': 'file'}), folders(office, wire, 'bob', 'ann')
-    for drop in ann, bob:
-        drop.configure(overtake='others')
-    ann.put('p', 'large', bytes(5 << 20))
+    ann.put('p', 'large', b'x' * (5 << 20))
     ann.put('p', 'later')
     ann.once()
     office.arrive('bob')
@@ -268,7 +268,7 @@ def test_a_file_that_breaks_the_line_starves_nobody_and_is_tried_ever_more_seldo
     drop = RemoteDrop(office.mta, 'ann', {'a': {'addresses': [office.user('cy')], 'send-as': 'file'},
                                           'b': office.user('bob')}, wire.at)
     drop.configure(overtake='none')
-    drop.put('a', 'large', b'poison' + bytes(24 << 20))
+    drop.put('a', 'large', b'poison' * (4 << 20))
     drop.put('b', 'order')
     attempts, wire.cuts = [], is_poison
     assert drop.run('--once')[0] == 1 and drop.states('b') == ['delivered']
@@ -285,7 +285,7 @@ def test_a_file_that_breaks_the_line_starves_nobody_and_is_tried_ever_more_seldo
 @pytest.mark.threads
 def test_a_large_file_needs_no_second_association(office, wire):
     ann, bob = folders(office, wire, **{'send-as': 'file'}), folders(office, wire, 'bob', 'ann')
-    ann.put('p', 'large', bytes(4 << 20))
+    ann.put('p', 'large', b'x' * (4 << 20))
     for drop in ann, bob:
         wire.refused = [wire.calls + 2]
         drop.once()

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from harness.drop import FAULTY, SAFE, RemoteDrop, edifact, x12
+from harness.drop import FAULTY, RemoteDrop, edifact, x12
 from harness.mta import HANGS, wait_for
 from harness.needs import ROOT
 from harness.wire import Wire
@@ -109,7 +109,6 @@ def test_each_interchange_passes_once_through_kills_and_outages(office, tmp_path
     with Wire(office.start().address, office.port) as wire:
         ours = RemoteDrop(office.mta, 'ann', {'bistro': office.user('bob')}, wire.at, poll=1)
         theirs = RemoteDrop(office.mta, 'bob', {'acme': office.user('ann')}, '%s:%d' % wire.target)
-        ours.configure(**SAFE)
         os.chown(ours.folders, -1, GROUP)
         ours.folders.chmod(0o2750)
         with contextlib.closing(Application(tool, ours.once().folders, tmp_path / 'erp')) as application:

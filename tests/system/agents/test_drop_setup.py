@@ -195,14 +195,6 @@ def test_the_old_client_has_stayed_in_use_after_a_trial(office, wire, convert):
     assert len(old_files(drop)) == len(drop.find('--state', 'previously-fetched')) == 2
 
 
-def test_only_a_new_configuration_gets_the_safe_settings(office, command):
-    safe = 'keep-sent: 90\nhold-repeats: true\nskip-leftovers: true\nretry-limit: 240\n'
-    assert command(*command.first)[0] == 0 and safe in command.config.read_text()
-    command.config.write_text(command.config.read_text().replace(safe, ''))
-    assert command('--partner', 'lager:' + office.user('cy'))[0] == 0
-    assert 'hold-repeats' not in command.config.read_text()
-
-
 @pytest.mark.needs('minutes')
 def test_all_pages_of_the_first_listing_count(office, wire):
     drop = RemoteDrop(office.mta, 'ann', {'p': office.peer.user('tess')}, wire.at)

@@ -218,7 +218,7 @@ def test_notifications_change_the_status(partner, drop):
 
     onward = edim.name(0xa1, partner.mta.place.user('agent')), tlv(0xa2, edim.reason(0, 1))
     for name in 'ab':
-        drop.put('p', name, ORDER)
+        drop.put('p', name, edim.order(name))
     drop.once()
     status = notify('a', 0xa2, *onward)
     assert status['state'] == 'not-read' and 'S=agent' in status['edi']['forwarded-to']
@@ -304,7 +304,7 @@ def test_a_missing_notification_is_a_warning(partner, drop):
         return drop.once().run('status')
 
     for name in 'answered', 'forgotten':
-        drop.put('p', name, ORDER)
+        drop.put('p', name, edim.order(name))
     assert status()[0] == 0 and drop.states('p') == ['delivered'] * 2
     for path in drop.folders.glob('.work/followed/*'):
         record = json.loads(path.read_text())

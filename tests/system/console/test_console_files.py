@@ -1,7 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Files keep their bytes between the mail API and drop folders, or their sender learns why not."""
+import base64
+import urllib.parse
+
 import pytest
 
+from harness import apdu
+from harness.api import Api
 from harness.application import Application, attachment
 from harness.console import Console, trust
 from harness.drop import ORDER, Drop, x12
@@ -54,7 +59,8 @@ def send_from_api(ann, address, name, form):
 def take_file(ann):
     entry = ann.first()
     [part] = entry['message']['parts']
-    download = ann.ask('GET', f'inbox/{entry["id"]}/part', path=1, exact=True)
+    download = ann.ask('GET', f'inbox/{entry["id"]}/part', path=1)
+    assert part['length'] == len(download.body)
     assert download.headers['X400-Charset'] == part.get('charset')
     ann.call('DELETE', f'inbox/{entry["id"]}')
     return download.body, part
@@ -93,7 +99,7 @@ def test_each_file_in_each_form_reaches_a_drop_folder_and_returns(partners, mode
         sent = {name: send_from_api(ann, drop.place.user('bob'), name, form) for name in FILES}
         assert sent == {name: expected_result(name, form, mode) for name in FILES}, form
         for name, (octets, _) in FILES.items():
-            drop.put(folder, name, octets)
+            drop.put(folder, f'{name}.resend', octets)  # Each form sends the same files.
         arrived = dict(drop.once().take(folder))
         assert arrived.keys() == {FILES[name][0] for name in FILES if sent[name] == 'delivered'}, form
 
@@ -138,9 +144,10 @@ def test_data_in_any_field_reaches_a_1984_partner_unchanged_or_with_a_warning(pa
                            (EDIFACT.format('UNOW', 'Müller\x1b'), 'utf-8'),
                            (x12(1).decode() + 'ü', 'utf-8'),
                            (ascii_vda, 'ascii'),
+                           (ascii_vda[:128] + '\n' + ascii_vda[256:], 'ascii'),
                            (ascii_vda[:128] + '\r\n' + ascii_vda[256:], 'ascii')):
         assert send(text=text) == ('', [text.encode(encoding)])
-    for text in vda, ascii_vda[:128] + '\n' + ascii_vda[256:], XML.format('UTF-8', 'Zürich'):
+    for text in vda, XML.format('UTF-8', 'Zürich'):
         assert 'attach it with send-as' in send(text=text)[0]
     files = file_as(None, pdf) + file_as(None, b'')
     assert send(text='Gruß', attachments=files) == ('', [b'Gru\xfb', pdf, b''])
@@ -160,30 +167,93 @@ def ann_fixture(consoles):
     return Application.create(consoles(tls=False), 'ann')
 
 
-def test_a_text_has_its_declared_encoding_or_gets_a_warning(ann):
-    for text, encoding, warning in (
-            (EDIFACT.format('UNOC', 'Müller'), 'latin-1', None),
-            (EDIFACT.format('UNOE', '§ 1'), 'iso8859-5', None),
-            (EDIFACT.format('UNOW', 'Müller'), 'utf-8', None),
-            (EDIFACT.format('UNOC', 'Müller 8–12'), 'utf-8', "'–' (U+2013)"),
-            (EDIFACT.format('UNOA', 'MÜLLER'), 'utf-8', 'U+00DC'),
-            (XML.format('utf-8', 'Bern'), 'utf-8', None),
-            (XML.format('utf-8', 'Zürich'), 'utf-8', 'send-as'),
-            ("<?xml version='1.0'?><a encoding='x'>ü</a>", 'utf-8', 'send-as'),
-            (XML.format('iso-8859-15', 'Zürich €'), 'iso8859-15', 'send-as'),
-            (XML.format('ISO-8859-1', 'Zürich €'), 'utf-8', 'U+20AC'),
-            (XML.format('windows-1252', 'Zürich'), 'utf-8', 'U+00FC'),
-            (XML.format('utf-16', 'Bern'), 'utf-8', 'UTF-16')):
-        warnings = ann.send(to=['ann'], text=text).get('warnings', [])
-        assert [warning in one for one in warnings] == ([True] if warning else []), text
-        usual = ann.get(f'inbox/{ann.first()["id"]}/part', path=1)
-        assert usual == take_file(ann)[0] == text.replace('>\n', '>\r\n').encode(encoding)
+# Each text has what the refusal must name.
+MISFITS = {EDIFACT.format('UNOC', 'Müller 8–12'): "'–' (U+2013)",
+           EDIFACT.format('UNOA', 'MÜLLER'): 'U+00DC',
+           XML.format('ISO-8859-1', 'Zürich €'): 'U+20AC',
+           XML.format('windows-1252', 'Zürich'): 'U+00FC',
+           XML.format('utf-16', 'Bern'): 'UTF-16'}
 
-    ann.send(to=['ann'], text='Zürich')
-    url = f'inbox/{ann.first()["id"]}/part'
-    assert ann.get(url, path=1) == ann.get(url, path=1, exact='false') == 'Zürich'.encode()
-    assert ann.ask('GET', url, path=1, exact='yes').body['where'] == 'exact'
-    assert take_file(ann)[0] == 'Zürich'.encode('latin-1')
+
+def test_a_text_is_sent_in_its_declared_encoding(ann):
+    for text, encoding, may_be_recoded in (
+            ('Zürich', 'latin-1', False),
+            ('Müller 8–12', 'utf-8', False),
+            (EDIFACT.format('UNOC', 'Müller'), 'latin-1', False),
+            (EDIFACT.format('UNOE', '§ 1'), 'iso8859-5', False),
+            (EDIFACT.format('UNOW', 'Müller 8–12'), 'utf-8', False),
+            (XML.format('utf-8', 'Bern'), 'utf-8', False),
+            (XML.format('windows-1252', 'Bern'), 'ascii', False),
+            (XML.format('utf-8', 'Zürich'), 'utf-8', True),
+            ("<?xml version='1.0'?><a encoding='x'>ü</a>", 'utf-8', True),
+            (XML.format('iso-8859-15', 'Zürich €'), 'iso8859-15', True)):
+        warnings = ann.send(to=['ann'], text=text).get('warnings', [])
+        assert ['send-as' in one for one in warnings] == [True] * may_be_recoded, text
+        assert take_file(ann)[0] == text.replace('>\n', '>\r\n').encode(encoding)
+
+
+def test_a_text_that_does_not_fit_its_declared_encoding_is_refused(ann):
+    for text, cause in MISFITS.items():
+        answer = ann.ask('POST', 'send', {'to': ['ann'], 'text': text})
+        assert (answer.status, answer.body['where']) == (400, 'text') and cause in answer.body['message']
+    assert ann.ids() == []
+
+
+def test_x400ctl_refuses_such_a_text_but_attaches_such_a_file(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'order'
+    send = 'send', '--from', 'ann', '--to', 'bob'
+    for text, cause in MISFITS.items():
+        status, _, said = mta.run(*send, '--text', text)
+        assert status == 2 and cause in said
+    file.write_text(EDIFACT.format('UNOC', 'Müller'), encoding='utf-8')
+    status, _, said = mta.run(*send, '--text-file', file)
+    assert status == 2 and 'U+00FC' in said and '--attach' in said
+    mta.ctl(*send, '--attach', file)
+    mta.wait_messages('bob', 1)
+    assert exported(mta) == file.read_bytes()
+
+
+def deliver_text(mta, octets):
+    ann, bob = mta.place.user('ann'), mta.place.user('bob')
+    content = base64.b64encode(apdu.ipm(ann, [bob], 'data', octets)).decode()
+    Api(mta).post('/v1/messages', {'originator': ann, 'recipients': [{'address': bob}],
+                                   'content-type': 'p22', 'content': content})
+
+
+def exported(mta):
+    status, octets, _ = mta.run('mailbox', 'export', 'bob', 'last', '--part', 1, binary=True)
+    assert status == 0
+    return octets
+
+
+def test_x400ctl_sends_and_exports_vda_records_unchanged(world, tmp_path):
+    mta, vda, file = world.single(), FILES['vda'][0], tmp_path / 'call-off'
+    deliver_text(mta, vda)
+    assert exported(mta) == vda
+    file.write_bytes(vda[:128] + b'\n' + vda[256:] + b'\n')
+    mta.ctl('send', '--from', 'ann', '--to', 'bob', '--text-file', file)
+    assert exported(mta) == file.read_bytes()
+
+
+@pytest.mark.parametrize('octets', [FILES['vda'][0], b'M\xfcller;1\r\nS\xf8ren;2\n'], ids=['vda', 'csv'])
+def test_every_download_of_a_text_has_the_bytes_of_the_sender(ann, octets):
+    ann.send(to=['ann'], attachments=file_as('text', octets))
+    entry = ann.first()['id']
+    for former_parameter in {}, {'exact': 'true'}, {'exact': 'false'}:
+        assert ann.get(f'inbox/{entry}/part', path=1, **former_parameter) == octets
+    assert ann.ask('GET', f'inbox/{entry}', exact='true').status == 400
+    source = f'/v1/mailboxes{ann.console.mta.place.mailbox("ann")}/{entry}/content'
+    query = urllib.parse.urlencode({'of': source, 'path': 1})
+    assert ann.console.person('ada', 'administrator', contents=True).get(f'/decode/part?{query}') == octets
+
+
+def test_a_message_for_two_addresses_of_a_mailbox_is_one_entry(ann):
+    place = ann.console.mta.place
+    ann.console.mta.ctl('set', 'bob', f'addresses+={place.user("orders")}')
+    sent = ann.send(to=[place.user('bob'), place.user('orders')], text='order', report='delivery')
+    assert [result['delivered'] for result in ann.take()['results']] == [True, True]
+    assert ann.statuses(sent) == ['delivered'] * 2
+    assert len(Application.create(ann.console, 'bob').ids()) == 1
 
 
 @pytest.mark.parametrize('form', ['text', 'ia5'])
@@ -194,9 +264,8 @@ def test_xml_in_a_wide_encoding_is_readable_and_downloads_unchanged(ann, form):
         city = 'Zürich 😀' if form == 'text' else 'Litoměřice'
         octets = (mark + XML.format(charset, city)).encode(codec)
         assert 'warnings' not in ann.send(to=['ann'], attachments=file_as(form, octets))
-        usual = ann.get(f'inbox/{ann.first()["id"]}/part', path=1)
-        exact, part = take_file(ann)
-        assert (usual, exact, part['length'], part['charset']) == (octets, octets, len(octets), charset)
+        download, part = take_file(ann)
+        assert (download, part['charset']) == (octets, charset)
         assert part['text'].startswith('<?xml') and city in part['text'] and 'problem' not in part
 
 
@@ -221,10 +290,9 @@ def test_x400ctl_warns_of_xml_that_may_be_recoded(world, tmp_path):
 @pytest.mark.parametrize('declared, is_wrong', [('UTF-16', True), ('UTF-8', False)])
 def test_x400ctl_warns_if_exported_xml_declares_another_encoding(world, declared, is_wrong):
     mta = world.single()
-    mta.ctl('send', '--from', 'ann', '--to', 'bob', '--text', XML.format(declared, 'Zürich'))
-    mta.wait_messages('bob', 1)
-    status, exported, said = mta.run('mailbox', 'export', 'bob', 'last', '--part', 1, binary=True)
-    assert status == 0 and 'Zürich'.encode() in exported
+    deliver_text(mta, XML.format(declared, 'Zürich').encode('latin-1' if is_wrong else 'utf-8'))
+    status, octets, said = mta.run('mailbox', 'export', 'bob', 'last', '--part', 1, binary=True)
+    assert status == 0 and 'Zürich'.encode() in octets
     assert ('XML declaration' in str(said)) == is_wrong
 
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400drop beside an MTA, and the program that uses its folders."""
+import collections
 import json
 import os
 import subprocess
@@ -11,8 +12,13 @@ X400DROP = BUILD / 'src/prog/x400drop/x400drop'
 FAULTY = str(BUILD / 'tests/system/faulty-steps.so')  # see faulty_steps.c
 STARTED = 20800
 ORDER = "UNA:+.? 'UNB+UNOC:3+ACME+BISTRO+261227:0900+1'\nNAD+BY+++Müller'\r\nUNZ+1+1'\r".encode('latin-1')
-# The settings that setup writes.
+# With these settings, releases 0.6 to 0.8 behave as later ones do by default.
 SAFE = {'keep_sent': 90, 'hold_repeats': True, 'skip_leftovers': True, 'retry_limit': 240}
+
+
+def order(reference):
+    """ORDER with another control reference."""
+    return ORDER.replace(b"+1'", b"+%d'" % reference)
 
 
 def edifact(reference, types=('ORDERS',), sender='ACME'):
@@ -34,6 +40,7 @@ class Drop(Daemon):
         super().__init__(mta.place, mta.directory / f'drop-{name or mailbox}', ())
         self.folders = self.directory / 'folders'
         self.folders.mkdir()
+        self.orders = collections.Counter()
         self.settings = {
             'mailbox': mailbox, 'folders': str(self.folders), 'control': str(mta.socket), 'settle': 0,
             'log': [{'to': to, 'level': 'info'} for to in ('stderr', str(self.events_file))],
@@ -76,7 +83,11 @@ class Drop(Daemon):
         """Kills x400drop after it has marked that mailbox entry as read, just before the deletion."""
         assert self.run('--once', LD_PRELOAD=FAULTY, KILL_ON=f'"id":"{entry["id"]}"}}')[0] == -9
 
-    def put(self, partner, name, octets=ORDER):
+    def put(self, partner, name, octets=None):
+        """Without octets, a partner's first file is ORDER. Later ones differ, or they would be held."""
+        if octets is None:
+            self.orders[partner] += 1
+            octets = order(self.orders[partner])
         out = self.folders / partner / 'out'
         out.mkdir(parents=True, exist_ok=True)
         (out / '.new').write_bytes(octets)

@@ -21,8 +21,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { KEEP_SENT_DAYS = 90, RETRY_LIMIT_MINUTES = 240 };
-
 struct update {
     const char *file;
     bool exists;
@@ -42,9 +40,7 @@ static int load_old_settings(struct drop *d, struct update *u, json_t **settings
 
     u->exists = access(u->file, F_OK) == 0;
     if (!u->exists) {
-        /* These are not the defaults, so that an upgrade does not change what is sent. */
-        *settings = json_pack("{s:i, s:b, s:b, s:i}", "keep-sent", KEEP_SENT_DAYS, "hold-repeats",
-                              true, "skip-leftovers", true, "retry-limit", RETRY_LIMIT_MINUTES);
+        *settings = json_object();
         return X4_OK;
     }
     problem = io_file_read(u->file, &u->old_text);

@@ -118,6 +118,7 @@ struct drop {
     json_t *restore;        /* the record of that restore, or NULL; see restored.h */
     struct path_watch *watches[DROP_WATCHES];
     bool folders_record_first_listing; /* False if release 0.4 or earlier has created them. */
+    struct path last_unlimited_id;     /* see history_open(); empty if there is none */
     json_t *previously_fetched;        /* see incoming/previously_fetched.h */
 
     struct fault **faults; /* the active faults, sorted by check and object; see fault.h */

@@ -264,14 +264,14 @@ bool folders_are_served(const struct drop *d)
     return fcntl(d->context->root, F_OFD_GETLK, &lock) != 0 || lock.l_type != F_UNLCK;
 }
 
-/* The default follows that of x400d, but applies only if sent files accumulate. */
+/* The default follows that of x400d. */
 static bool is_disk_low(const struct drop *d, const struct statfs *disk, uint64_t percent)
 {
     enum { AMPLE_MIB = 50 * 1024 };
     const bool is_default = !json_object_get(d->settings.json, "disk-alarm");
     const uint64_t free_mib = disk->f_bavail * (uint64_t)disk->f_bsize / MIB;
 
-    if (is_default && (!conf_int(&d->settings, "keep-sent") || getenv("X400_IGNORE_DISK_SIZE")))
+    if (is_default && getenv("X400_IGNORE_DISK_SIZE"))
         return false;
     if (disk->f_ffree < disk->f_files / 100 * percent)
         return true;

@@ -129,7 +129,7 @@ int envelope_check(struct drop *d, struct partner *partner, struct watched_file 
     error = file_scan_continue(seen->scan, file, d->overtake ? DROP_LARGE_FILE : file->len);
     if (!error)
         error = check_edi(d, partner, &seen->scan->edi);
-    if (!error)
+    if (!error && !out_name_parse(seen->name).is_deliberate)
         error = leftover_check_content(d, file);
     if (!error && edi_scan_verdict(&seen->scan->edi) == EDI_OTHER && !seen->has_passed)
         error = check_other_format(d, partner, seen, file);

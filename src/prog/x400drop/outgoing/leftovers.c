@@ -2,14 +2,14 @@
 /* The names and contents of files that nobody meant to send. */
 #include "prog/x400drop/outgoing/leftovers.h"
 
+#include "prog/x400drop/records/repeats.h"
+
 #include <fnmatch.h>
 
 enum { HEAD_LEN = 64 * KIB, TAIL_LEN = 512 };
 
-static bool matches(const struct drop *d, const char *const *patterns, const char *name)
+static bool matches(const char *const *patterns, const char *name)
 {
-    if (!conf_bool(&d->settings, "skip-leftovers"))
-        return false;
     for (; *patterns; patterns++) {
         if (fnmatch(*patterns, name, FNM_CASEFOLD) == 0)
             return true;
@@ -17,21 +17,21 @@ static bool matches(const struct drop *d, const char *const *patterns, const cha
     return false;
 }
 
-bool leftover_is_metadata(const struct drop *d, const char *name)
+bool leftover_is_metadata(const char *name)
 {
     static const char *const patterns[] = {"desktop.ini",      "Thumbs.db", "ehthumbs.db",
                                            "*Zone.Identifier", "~$*",       ".~lock.*",
                                            ".DS_Store",        "._*",       NULL};
 
-    return matches(d, patterns, name);
+    return matches(patterns, name);
 }
 
-bool leftover_is_backup_or_shortcut(const struct drop *d, const char *name)
+bool leftover_is_backup_or_shortcut(const char *name)
 {
     static const char *const patterns[] = {"*.bak", "*.old", "*.orig", "*.swp", "*.wbk",
                                            "*.xlk", "*.asd", "*.lnk",  "*.url", NULL};
 
-    return matches(d, patterns, name);
+    return matches(patterns, name);
 }
 
 static bool is_all_zeros(const uint8_t *octets, size_t len)
@@ -53,7 +53,7 @@ int leftover_check_content(struct drop *d, const struct ipm_source *file)
     size_t text_len;
     int error;
 
-    if (!conf_bool(&d->settings, "skip-leftovers") || file->len == 0)
+    if (file->len == 0)
         return X4_OK;
     error = ipm_source_read(file, file->len - tail_len, block, tail_len);
     if (error || !is_all_zeros(block, tail_len))
@@ -65,5 +65,6 @@ int leftover_check_content(struct drop *d, const struct ipm_source *file)
     if (!is_all_zeros(block + text_len, head_len - text_len))
         return X4_OK;
     return drop_fail(d, X4_EINVAL,
-                     "the file ends in zero bytes, as after an interrupted copy; copy it again");
+                     "the file ends in zero bytes, as after an interrupted copy; copy it again, or "
+                     "add " RESEND_SUFFIX " to the file name to send it as it is");
 }

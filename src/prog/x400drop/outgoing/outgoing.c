@@ -194,14 +194,12 @@ void outgoing_collect(struct drop *d)
     json_decref(worker->submission);
 }
 
-static void record_interchanges(const struct drop *d, json_t *submission,
-                                const struct file_scan *scan)
+static void record_interchanges(json_t *submission, const struct file_scan *scan)
 {
     json_object_set_new(submission, "interchange",
                         json_string(interchange_word(edi_scan_verdict(&scan->edi))));
     file_scan_describe(scan, submission);
-    if (conf_bool(&d->settings, "hold-repeats"))
-        json_object_set(json_object_get(submission, "own"), "digests", scan->digests);
+    json_object_set(json_object_get(submission, "own"), "digests", scan->digests);
 }
 
 static int take_and_submit(struct drop *d, json_t *submission, struct path file,
@@ -221,9 +219,8 @@ static int take_and_submit(struct drop *d, json_t *submission, struct path file,
     if (error)
         return error;
     repeats_remove_note(d, about);
-    /* Users cannot read WORK, so they need a status file to find or withdraw a long upload.
-     * Applications of sites without keep-sent may rely on "waiting" to indicate a failure. */
-    if (about->st_size >= DROP_LARGE_FILE && conf_int(&d->settings, "keep-sent"))
+    /* Users cannot read WORK, so they need a status file to find or withdraw a long upload. */
+    if (about->st_size >= DROP_LARGE_FILE)
         error = submission_settle(d, submission);
     return error ? error : attempt_submission(d, submission, false);
 }
@@ -255,7 +252,7 @@ static int start_submission(struct drop *d, const struct partner *partner, const
      * the submission can be repeated, or if the file is so small that its last block follows the
      * move at once. */
     const bool starts_in_doubt = d->client->backend->is_idempotent || is_sent_at_once;
-    const struct out_name parsed = out_name_parse(d, name);
+    const struct out_name parsed = out_name_parse(name);
     json_t *submission = submission_new(d, partner, parsed.original.text, about);
     json_t *own = json_object_get(submission, "own");
     int error = X4_OK;
@@ -268,7 +265,7 @@ static int start_submission(struct drop *d, const struct partner *partner, const
     if (d->station)
         error = ats_file_record(d, name, submission);
     else
-        record_interchanges(d, submission, scan);
+        record_interchanges(submission, scan);
     if (check_not_paused(d)) {
         error = X4_EBUSY;
         partner_of(d, submission)->pause_ms = 0; /* Checking again needs no login. */

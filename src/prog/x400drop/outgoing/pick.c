@@ -87,7 +87,7 @@ static bool matches_any(const struct drop *d, const char *setting, const char *n
 
 static bool is_ignored(const struct drop *d, const char *name)
 {
-    return matches_any(d, "ignore", name) || leftover_is_metadata(d, name);
+    return matches_any(d, "ignore", name) || leftover_is_metadata(name);
 }
 
 static const char *name_hold_reason(const struct drop *d, const char *name)
@@ -96,9 +96,10 @@ static const char *name_hold_reason(const struct drop *d, const char *name)
         return "the name indicates a hidden or temporary file";
     if (name_ends_in(name, conf_str(&d->settings, "out-marker")))
         return "this marker file has no matching data file";
-    if (leftover_is_backup_or_shortcut(d, name))
-        return "the name indicates a backup copy or a shortcut";
-    if (!matches_any(d, "take", out_name_parse(d, name).original.text))
+    if (leftover_is_backup_or_shortcut(name))
+        return "the name indicates a backup copy or a shortcut; to send the file, "
+               "add " RESEND_SUFFIX " to its name";
+    if (!matches_any(d, "take", out_name_parse(name).original.text))
         return "the file name does not match the 'take' setting";
     return NULL;
 }
@@ -117,7 +118,7 @@ static bool lacks_marker(struct drop *d, int folder, const char *name, const str
     const char *ending = conf_str(&d->settings, "out-marker");
     struct stat marker;
 
-    if (!ending || out_name_parse(d, name).resend_of)
+    if (!ending || out_name_parse(name).resend_of)
         return false;
     if (file_stat(d->context, claimed_marker_path(about), &marker) == X4_OK)
         return false;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Records what became of each submission of an interchange, for "hold-repeats" (repeats.h).
+/* Records what became of each submission of an interchange, for repeats.h.
  *
  * REPEATS has a file for each interchange and address. It contains a list of attempts, with the
  * latest last. An attempt has these members:

@@ -131,6 +131,43 @@ int history_add_received(struct drop *d, struct path arrived_file)
 
 /* ---- expiry ---------------------------------------------------------------------------------- */
 
+static int note_if_latest(struct drop *d, int folder, const char *name, void *unused)
+{
+    const struct path id = path_of("%.*s", ID_LENGTH, name);
+
+    (void)folder, (void)unused;
+    if (is_id(id.text) && strcmp(id.text, d->last_unlimited_id.text) > 0)
+        d->last_unlimited_id = id;
+    return X4_OK;
+}
+
+/* Other names in the top folder have no SENT, and a folder that cannot be listed cannot expire. */
+static int find_latest_sent(struct drop *d, int top, const char *partner, void *unused)
+{
+    (void)top, (void)unused;
+    folder_each(d, path_of("%s/" SENT, partner), note_if_latest, NULL);
+    return X4_OK;
+}
+
+int history_open(struct drop *d)
+{
+    const struct path path = {WORK "/kept-without-limit"};
+    const bool is_default = !json_object_get(d->settings.json, "keep-sent");
+    json_t *note;
+    int error = file_load_json(d->context, path, &note);
+
+    if (error == X4_ENOTFOUND) {
+        error = is_default ? folder_each(d, path_of("."), find_latest_sent, NULL) : X4_OK;
+        note = json_pack("{s:s}", "last-id", d->last_unlimited_id.text);
+        if (!error)
+            error = file_save_json(d->context, path, note);
+    }
+    if (is_default)
+        d->last_unlimited_id = path_of("%s", member(note, "last-id"));
+    json_decref(note);
+    return error;
+}
+
 static int repair_status_copy(struct drop *d, const char *id)
 {
     json_t *submission;
@@ -151,7 +188,7 @@ static int expire_sent(struct drop *d, int folder, const char *name, void *place
     struct stat about;
     bool has_status;
 
-    if (!is_id(id.text))
+    if (!is_id(id.text) || strcmp(id.text, d->last_unlimited_id.text) <= 0)
         return X4_OK;
     has_status = !fstatat(folder, status.text, &about, AT_SYMLINK_NOFOLLOW) && about.st_size > 0;
     if (!has_status && fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW))

@@ -10,7 +10,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-struct out_name out_name_parse(const struct drop *d, const char *name)
+struct out_name out_name_parse(const char *name)
 {
     const char *suffix = strrchr(name, '.');
     struct out_name parsed = {path_of("%s", name)};
@@ -18,7 +18,7 @@ struct out_name out_name_parse(const struct drop *d, const char *name)
     if (!suffix || !slice_has_prefix(slice_str(suffix), RESEND_SUFFIX))
         return parsed;
     if (strcmp(suffix, RESEND_SUFFIX) == 0) {
-        parsed.is_deliberate = conf_bool(&d->settings, "hold-repeats");
+        parsed.is_deliberate = true;
     } else if (suffix[strlen(RESEND_SUFFIX)] == '-' && is_id(suffix + strlen(RESEND_SUFFIX "-"))) {
         parsed.is_deliberate = true;
         parsed.resend_of = suffix + strlen(RESEND_SUFFIX "-");
@@ -161,9 +161,9 @@ int repeats_check(struct drop *d, const struct partner *partner, const char *nam
     json_t *note;
     int error;
 
-    if (!conf_bool(&d->settings, "hold-repeats") || !partner->address_count)
+    if (!partner->address_count)
         return X4_OK;
-    if (scan->count == 0 || out_name_parse(d, name).is_deliberate)
+    if (scan->count == 0 || out_name_parse(name).is_deliberate)
         return X4_OK;
     error = file_stat(d->context, file.path, &file.about);
     if (!error)
@@ -192,8 +192,7 @@ int repeats_check(struct drop *d, const struct partner *partner, const char *nam
 
 void repeats_remove_note(struct drop *d, const struct stat *about)
 {
-    if (conf_bool(&d->settings, "hold-repeats"))
-        unlinkat(d->context->root, note_path(about).text, 0);
+    unlinkat(d->context->root, note_path(about).text, 0);
 }
 
 static bool is_file_still_there(struct drop *d, const char *name)

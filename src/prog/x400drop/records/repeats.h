@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Recognises an interchange that appears in "out" a second time ("hold-repeats").
+/* Recognises an interchange that appears in "out" a second time.
  *
  * Interchanges are compared by their content, because some systems reuse control references.
  * A file is held if the partner has or may still get one of its interchanges (attempts.h). It then
@@ -11,14 +11,14 @@
 #include "prog/x400drop/core/interchanges.h"
 
 /* A file is repeated deliberately if it is named NAME.resend by a user, or NAME.resend-ID by the
- * command "resend". It is sent as NAME. */
+ * command "resend". It is sent as NAME, even if it looks like a leftover (outgoing/leftovers.h). */
 #define RESEND_SUFFIX ".resend"
 struct out_name {
     struct path original;
     bool is_deliberate;
     const char *resend_of; /* points to the ID in the name, or is NULL */
 };
-struct out_name out_name_parse(const struct drop *d, const char *name);
+struct out_name out_name_parse(const char *name);
 
 /* Returns X4_EINVAL if this file in the partner's "out" must be held. */
 int repeats_check(struct drop *d, const struct partner *partner, const char *name,

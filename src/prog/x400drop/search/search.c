@@ -344,7 +344,7 @@ static int visit_unrecorded(struct drop *d, int folder, const char *name, void *
     const struct path location = path_of("%s/%s", s->place.text, name);
     const char *wanted = s->criteria->wanted[COLUMN_FILE];
     const bool is_named = wanted && strcmp(wanted, name) == 0;
-    const struct out_name parsed = out_name_parse(d, name);
+    const struct out_name parsed = out_name_parse(name);
     const char *file = is_named ? name : parsed.original.text;
     const bool is_in_out = strcmp(s->folder, "out") == 0;
     struct file_scan scan = {.count = 0};

@@ -194,6 +194,9 @@ static int read_document(struct drop *d, const struct conf_document *document,
     const size_t count = json_object_size(partners);
     const char *name;
 
+    /* Files from release 0.8 and earlier may have these keys. Both checks are now always made. */
+    json_object_del(document->root, "hold-repeats");
+    json_object_del(document->root, "skip-leftovers");
     d->settings = conf_read_mapping(top, &conf_drop_keys, document->root);
     if (json_object_get(document->root, "provider"))
         read_provider(d, conf_at_key(top, "provider"), json_object_get(document->root, "provider"));
@@ -216,11 +219,7 @@ static int read_document(struct drop *d, const struct conf_document *document,
     if (d->station && count > 1)
         conf_error_add(&spot, "a partner with send-as: ats must be the only partner, so that "
                               "distress messages are not delayed");
-    /* A large file reaches x400d in seconds, but may take an hour to reach a provider. */
-    if (drop_has_provider(d) && !json_object_get(document->root, "overtake"))
-        d->overtake = OVERTAKE_ALL;
-    else
-        d->overtake = (enum overtake)conf_enum(&d->settings, "overtake");
+    d->overtake = (enum overtake)conf_enum(&d->settings, "overtake");
     d->turn_ms = d->station ? STATION_TURN_MS : TURN_MS;
     d->pause_ms = d->station ? 0 : DROP_RETRY_MS;
     d->partners[d->partner_count++].name = UNKNOWN_PARTNER;
