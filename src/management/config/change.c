@@ -31,7 +31,7 @@ struct change {
     struct task task;
     struct prepared *prepared;
     bool dry_run;
-    bool if_no_impact, if_no_warning, is_withheld;
+    bool if_no_impact, is_withheld;
     bool committing;
     bool abandoned; /* Shutdown began while the store was being read. */
     /* Monotonic deadline for other nodes to activate the change, set once it is active here. */
@@ -39,7 +39,7 @@ struct change {
     struct conf_diff *changes; /* removed objects come first */
     json_t *warnings;          /* array of strings */
     json_t *left_behind;       /* the warnings about entries of removed mailboxes */
-    json_t *impact, *advisories;
+    json_t *impact;
     struct later_edits later_edits;
     json_t *stranded;            /* names of removed connectors that have a queue */
     size_t checked;              /* how many of the changes have been checked for removals */
@@ -141,8 +141,6 @@ static void answer(struct change *ch)
     ch->rest =
         task_keep(ch, json_pack("{s:I, s:O*, s:O*, s:o*}", "revision", revision_in_force(ch),
                                 "harms", impact, "queued", ch->queued, "withheld", withheld));
-    if (json_array_size(ch->advisories))
-        json_object_set(ch->rest, "advisories", ch->advisories);
     if (json_array_size(ch->left_behind))
         json_object_set(ch->rest, "left-behind", ch->left_behind);
     if (routing)
@@ -434,17 +432,9 @@ static int read_later_edits(struct store *reader, void *ctx)
     return later_edits_read(&ch->later_edits, reader);
 }
 
-static bool must_withhold(const struct change *ch)
-{
-    if (ch->if_no_warning && json_array_size(ch->advisories) > 0)
-        return true;
-    return ch->if_no_impact && json_array_size(ch->impact) > 0;
-}
-
 static void warn_of_impact(void *ctx)
 {
     struct change *ch = ctx;
-    const json_t *remarks;
 
     if (!ch->abandoned && !later_edits_are_read(&ch->later_edits)) {
         task_read(ch, read_later_edits, warn_of_impact);
@@ -452,23 +442,20 @@ static void warn_of_impact(void *ctx)
     }
     impact_drop_repair_warnings(ch->prepared->impact, ch->task.c->p.mta);
     ch->impact = task_keep(ch, impact_json(ch->prepared->impact));
-    ch->advisories = task_keep(ch, impact_advisories_json(ch->prepared->impact));
-    if (ch->abandoned || !ch->impact || !ch->advisories) {
+    if (ch->abandoned || !ch->impact) {
         refuse_change(ch, ch->abandoned ? X4_EBUSY : X4_ENOMEM);
         return;
     }
-    /* Advisories are not repeated here. x400ctl and other clients take any further text in
-     * "warnings" to mean that a removal leaves mail behind, and refuse the removal. */
     JSON_FOR(warning, ch->impact)
         json_array_append(ch->warnings, json_object_get(warning, "text"));
-    remarks = task_keep(ch, impact_remarks_json(ch->prepared->impact));
-    JSON_FOR(remark, remarks)
-        json_array_append(ch->warnings, json_object_get(remark, "text"));
-    if (!ch->dry_run && must_withhold(ch))
+    JSON_FOR(remark, impact_remarks(ch->prepared->impact))
+        json_array_append(ch->warnings, remark);
+    if (!ch->dry_run && ch->if_no_impact && json_array_size(ch->impact) > 0)
         ch->dry_run = ch->is_withheld = true;
     warn_of_files(ch);
     warn_of_default_recipients(ch);
-    /* For the same reason, the dry run of a removal must not gain these texts. */
+    /* In the dry run of a removal, x400ctl takes any further text in "warnings" to mean that mail
+     * is left behind, and refuses the removal. */
     if (!ch->dry_run || ch->changes->counts[DIRECTORY_REMOVED] == 0)
         control_warn_of_older_peers(ch->task.c->p.mta, ch->changes, ch->warnings);
     continue_change(ch);
@@ -530,7 +517,6 @@ void control_change(void *ctx, const struct admin_change *request, struct admin_
                           .prepared = prepared.prepared,
                           .dry_run = prepared.dry_run,
                           .if_no_impact = prepared.if_no_impact,
-                          .if_no_warning = prepared.if_no_warning,
                           .is_withheld = prepared.is_withheld,
                           .changes = request->diff,
                           .not_reverted = json_incref(request->not_reverted),

@@ -15,6 +15,8 @@ enum impact_kind {
     IMPACT_ROUTE_LOST,
     IMPACT_STATION_CUT_OFF,
     IMPACT_ROUTE_MOVED,
+    IMPACT_MAIL_STOPPED,
+    IMPACT_MAIL_DIVERTED,
     IMPACT_BACKUP_LOST,
     IMPACT_RESTRICTION_BYPASSED,
     IMPACT_SECURITY_LOWERED,
@@ -24,6 +26,7 @@ enum impact_kind {
     IMPACT_CALLS_ITSELF,
     IMPACT_ARCHIVE_CUT,
     IMPACT_MAILBOX_CUT,
+    IMPACT_RECORDS_CUT,
     IMPACT_QUOTA_LOWERED,
     IMPACT_UNDONE,
     IMPACT_ERASED_RETURNS,
@@ -42,11 +45,7 @@ enum impact_kind {
     IMPACT_RULE_CONDITION,
     IMPACT_LEADS_NOWHERE,
     IMPACT_PARTNERS_BLOCKED,
-    IMPACT_DEPUTY_CIRCLE,
     IMPACT_RECEIPTS_DOUBLED,
-    IMPACT_MAIL_STOPPED,
-    IMPACT_MAIL_DIVERTED,
-    IMPACT_MATCHES_NOTHING,
     IMPACT_BOUNCES_OFF_SITE,
     IMPACT_DOMAIN_CHANGED,
     IMPACT_KINDS
@@ -74,6 +73,8 @@ struct impact {
     json_t *rule_previews;         /* NULL if no rule is added or changed */
     size_t followed_recipients;    /* bounds the work of partner_mail.c */
     bool is_sync;                  /* An LDAP sync withholds the entries that cause a warning. */
+    bool is_leave;
+    json_t *remarks; /* see impact_remarks() */
 
     json_t *warnings[IMPACT_KINDS];
     size_t unlisted[IMPACT_KINDS];
@@ -95,6 +96,9 @@ bool impact_has_warned(const struct impact *h, enum impact_kind kind,
                        const struct conf_object *object);
 /* Returns true if the change adds, alters or removes the object. */
 bool impact_is_changed(const struct impact *h, const struct conf_object *object);
+/* Returns true if the object is removed by a leave, or if its entry is missing in a sync. The
+ * object may be NULL. */
+bool impact_has_left(const struct impact *h, const struct conf_object *object);
 /* Returns the API name of a kind of warning, or NULL for IMPACT_KINDS. */
 const char *impact_kind_name(enum impact_kind kind);
 /* Returns true only on the first call for each kind and text, so that a cause shared by many
@@ -161,17 +165,15 @@ void impact_check_partner_mail(struct impact *h, const struct impact_value *valu
 typedef void impact_check_fn(struct impact *h, const struct conf_object *before,
                              const struct conf_object *after);
 impact_check_fn impact_check_claims, impact_check_domains, impact_check_direction; /* spaces.c */
-impact_check_fn impact_check_security, impact_check_numbers, impact_check_archive,
-    impact_check_retention;                                  /* settings.c */
-impact_check_fn impact_check_receipts, impact_check_partner; /* settings.c */
-impact_check_fn impact_check_folders, impact_check_quota;    /* settings.c */
-impact_check_fn impact_check_members, impact_check_parties,
-    impact_check_deputies;                                          /* recipients.c */
+impact_check_fn impact_check_security, impact_check_numbers, impact_check_records,
+    impact_check_retention;                                                        /* settings.c */
+impact_check_fn impact_check_receipts, impact_check_partner;                       /* settings.c */
+impact_check_fn impact_check_folders, impact_check_quota, impact_check_allow_list; /* settings.c */
+impact_check_fn impact_check_members, impact_check_parties;         /* recipients.c */
 impact_check_fn impact_check_identity;                              /* identity.c */
 impact_check_fn impact_check_spelling, impact_check_wildcards;      /* spelling.c */
 impact_check_fn impact_check_aftn_tables, impact_check_aftn_duties; /* aftn.c */
 impact_check_fn impact_check_swim_targets;                          /* aftn.c */
-impact_check_fn impact_check_patterns;                              /* spelling.c */
 impact_check_fn impact_check_stations;                              /* stations.c */
 /* internet_senders.c */
 impact_check_fn impact_check_alias_domain;
@@ -182,5 +184,5 @@ void impact_check_control_positions(struct impact *h);
 void impact_check_users_hosts(struct impact *h);
 void impact_check_site_space(struct impact *h);
 void impact_preview_rules(struct impact *h);
-/* This comes last, because it omits the losses that other warnings explain. */
+/* This comes first, so that the other checks need not repeat its findings. */
 void impact_check_deliveries(struct impact *h, const struct conf_diff *changes);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Follows the mail for a sample address before and after the change, and warns if it no longer
+/* Follows the mail for a sample address before and after the change, and finds out if it no longer
  * arrives, or goes to somebody else (delivery_diff.h). */
 #include "management/impact/delivery_diff.h"
 
@@ -7,56 +7,14 @@
 #include "management/common/forecast_text.h"
 #include "mta/config/lists.h"
 
-/* Once the samples have reached this many recipients, only a few members of a list are followed.
- * Otherwise an import of many lists would be several times slower. */
-enum { MEMBERS_FOLLOWED = 32, RECIPIENTS_FOLLOWED = 20000, FEW_MEMBERS = 2 };
-
-/* What one configuration does with a sample address. */
-struct fate {
-    const struct mta_settings *settings;
-    struct mta_offline_router *router;
-    bool is_unmapped;                  /* The address stands for no O/R address. */
-    const struct conf_object *gateway; /* has mapped an Internet address */
-    const struct conf_object *mapping; /* the alias or mapping that it has used, or NULL */
-    struct mta_party party;
-    struct mta_forecast forecast; /* for the current sender */
+enum {
+    MEMBERS_FOLLOWED = 32,
+    MEMBERS_SEARCHED = 512, /* for one who gets the mail */
+    /* Once the samples have reached this many recipients, only a few members of a list are
+     * followed. Otherwise an import of many lists would be several times slower. */
+    RECIPIENTS_FOLLOWED = 20000,
+    FEW_MEMBERS = 2,
 };
-
-struct comparison {
-    struct delivery_diff *diff;
-    const struct delivery_sample *sample;
-    struct fate before, after;
-    const struct delivery_sender *sender; /* of the current message */
-    size_t members;                       /* the number to follow in each message */
-    bool is_newly_restricted;
-};
-
-/* What goes wrong for one message. */
-struct finding {
-    const char *effect; /* continues "mail for ann"; NULL if nothing goes wrong */
-    enum impact_kind kind;
-    const struct conf_rule *rule;       /* has caused it, or NULL */
-    const struct mta_forecast_end *end; /* the failure, or NULL */
-    bool may_be_catch_all;              /* The rule redirects a local recipient by a pattern. */
-};
-
-/* All findings of one kind with the same cause share a warning. */
-struct loss {
-    struct list link;
-    enum impact_kind kind;
-    const struct conf_object *cause;
-    const char *example, *advice;
-    bool is_direct; /* The example fails at the address itself. */
-    size_t others;  /* the number of further recipients */
-};
-
-static const char *checked(struct delivery_diff *d, const char *text)
-{
-    d->impact->is_out_of_memory |= !text;
-    return text ? text : "";
-}
-
-#define TEXT(d, ...) checked(d, arena_printf(&(d)->scratch, __VA_ARGS__))
 
 /* ---- following a message --------------------------------------------------------------------- */
 
@@ -101,30 +59,6 @@ static void find_owner(struct comparison *c, struct fate *f)
     }
 }
 
-static void follow(struct comparison *c, struct fate *f, const struct conf_rule *watched)
-{
-    struct impact *h = c->diff->impact;
-    const struct rule_party *sender = &c->sender->party;
-    const struct mts_envelope envelope = {
-        .originator.address = sender->address,
-        .priority = MTS_NORMAL,
-        .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = MTS_CONTENT_P22}};
-    const struct mta_route_question question = {.to = &f->party.name.address,
-                                                .from = sender->source,
-                                                .content_len = ORDINARY_SIZE,
-                                                .sent_as = &envelope,
-                                                .at_ms = h->now_ms,
-                                                .is_fully_specified = true};
-
-    f->forecast = (struct mta_forecast){.limit = c->members, .watched = watched};
-    if (f->is_unmapped)
-        return;
-    if (mta_offline_forecast_without_copies(f->router, question, &c->diff->scratch, &f->forecast))
-        h->is_out_of_memory = true;
-    for (const struct mta_forecast_end *end = f->forecast.ends; end; end = end->next)
-        c->diff->followed_recipients++;
-}
-
 /* If `address` is NULL, returns the first recipient who gets the message. */
 static const struct mta_forecast_end *find_reached(const struct fate *f,
                                                    const struct or_address *address)
@@ -134,6 +68,37 @@ static const struct mta_forecast_end *find_reached(const struct fate *f,
             return end;
     }
     return NULL;
+}
+
+static void follow(struct comparison *c, struct fate *f, const struct conf_rule *watched)
+{
+    struct impact *h = c->diff->impact;
+    const struct rule_party *sender = &c->sender->party;
+    const int64_t at_ms = c->sample->absence_ms ? c->sample->absence_ms : h->now_ms;
+    const struct mts_envelope envelope = {
+        .originator.address = sender->address,
+        .priority = MTS_NORMAL,
+        .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = MTS_CONTENT_P22}};
+    const struct mta_route_question question = {.to = &f->party.name.address,
+                                                .from = sender->source,
+                                                .content_len = ORDINARY_SIZE,
+                                                .sent_as = &envelope,
+                                                .at_ms = at_ms,
+                                                .is_fully_specified = true};
+
+    /* If the first members of a list get nothing, the others may not get anything either. */
+    for (size_t limit = c->members; limit <= MEMBERS_SEARCHED; limit *= 4) {
+        f->forecast = (struct mta_forecast){.limit = limit, .watched = watched};
+        if (f->is_unmapped)
+            return;
+        if (mta_offline_forecast_without_copies(f->router, question, &c->diff->scratch,
+                                                &f->forecast))
+            h->is_out_of_memory = true;
+        for (const struct mta_forecast_end *end = f->forecast.ends; end; end = end->next)
+            c->diff->followed_recipients++;
+        if (!f->forecast.is_partial || find_reached(f, NULL))
+            return;
+    }
 }
 
 static bool arrives(const struct fate *f)
@@ -173,7 +138,7 @@ static bool has_same_recipients(const struct comparison *c)
     return !find_missing(&c->before, &c->after) && !find_missing(&c->after, &c->before);
 }
 
-static bool has_same_owner(const struct comparison *c)
+bool delivery_has_same_owner(const struct comparison *c)
 {
     const struct mta_party *was = &c->before.party;
     const struct mta_party *is = &c->after.party;
@@ -187,9 +152,22 @@ static bool has_same_owner(const struct comparison *c)
 
 /* ---- losses that are intended ---------------------------------------------------------------- */
 
-static bool is_changed(const struct comparison *c, const struct conf_object *object)
+static bool is_synced(const struct conf_object *object)
 {
-    return object && impact_is_changed(c->diff->impact, object);
+    return object && json_object_get(object->json, "source");
+}
+
+/* Ending the addresses of a leaver is the purpose of a leave and of a sync. The LDAP directory also
+ * decides who has the other addresses of synced objects. */
+static bool is_given_up(const struct comparison *c)
+{
+    const struct impact *h = c->diff->impact;
+    const struct conf_object *holder = c->sample->holder;
+    const struct conf_object *owner = c->before.party.object;
+
+    if (impact_has_left(h, holder) || impact_has_left(h, owner))
+        return true;
+    return h->is_sync && (is_synced(holder) || is_synced(owner)) && !delivery_has_same_owner(c);
 }
 
 /* A rule may surprise whoever passes mail on to the people that it names. The author of a new rule
@@ -198,7 +176,8 @@ static bool is_intended_rejection(const struct comparison *c, const struct mta_f
 {
     if (!delivery_rule_is_aimed(c->sender, end->rejected_by))
         return false;
-    return end->is_direct || (is_changed(c, end->rejected_by->object) && arrives(&c->after));
+    return end->is_direct ||
+           (impact_is_changed(c->diff->impact, end->rejected_by->object) && arrives(&c->after));
 }
 
 static bool is_intended_failure(struct comparison *c, const struct mta_forecast_end *end)
@@ -207,7 +186,7 @@ static bool is_intended_failure(struct comparison *c, const struct mta_forecast_
 
     if (end->rejected_by)
         return is_intended_rejection(c, end);
-    if (!end->is_direct || end->obstacle != MTA_OBSTACLE_RESTRICTED || !has_same_owner(c))
+    if (!end->is_direct || end->obstacle != MTA_OBSTACLE_RESTRICTED || !delivery_has_same_owner(c))
         return false;
     if (owner && owner->class_->id == CONF_LIST && !conf_bool(owner, "enabled"))
         return false;
@@ -292,9 +271,9 @@ static const char *name_of_new_owner(struct comparison *c)
     if (party->object)
         return TEXT(c->diff, "the %s %s", party->object->class_->name,
                     conf_dn_leaf(party->object->dn));
-    return TEXT(
-        c->diff, "the remote address %s",
-        checked(c->diff, or_address_text(&party->name.address, OR_TEXT_A, &c->diff->scratch)));
+    return TEXT(c->diff, "the remote address %s",
+                delivery_text(c->diff,
+                              or_address_text(&party->name.address, OR_TEXT_A, &c->diff->scratch)));
 }
 
 /* A forecast names only the rule that takes the original recipient, so each changed rule is asked
@@ -309,7 +288,7 @@ static struct finding find_later_redirection(struct comparison *c)
         const struct conf_rule *rule = &rules->rule[i];
 
         if (rule->action != CONF_REDIRECT || delivery_rule_is_aimed(c->sender, rule) ||
-            !is_changed(c, rule->object))
+            !impact_is_changed(c->diff->impact, rule->object))
             continue;
         follow(c, &trial, rule);
         if (trial.forecast.has_met_watched)
@@ -337,12 +316,13 @@ static struct finding find_diversion(struct comparison *c)
                                 is->held_by};
     if (has_same_recipients(c))
         return (struct finding){.effect = NULL};
-    if (rule && !keeps_target && (!delivery_rule_is_aimed(c->sender, rule) || !has_same_owner(c)))
+    if (rule && !keeps_target &&
+        (!delivery_rule_is_aimed(c->sender, rule) || !delivery_has_same_owner(c)))
         return (struct finding){
             TEXT(c->diff, "will be redirected to %s", conf_str(rule->object, "target")),
             IMPACT_MAIL_DIVERTED, rule,
             .may_be_catch_all = c->after.party.object && delivery_rule_has_recipient_pattern(rule)};
-    if (!rule && !has_same_owner(c))
+    if (!rule && !delivery_has_same_owner(c))
         return (struct finding){TEXT(c->diff, "will go to %s instead", name_of_new_owner(c)),
                                 IMPACT_MAIL_DIVERTED};
     return find_later_redirection(c);
@@ -365,148 +345,18 @@ static bool compare_message(struct comparison *c, const struct delivery_sender *
     return true;
 }
 
-/* ---- collecting the losses ------------------------------------------------------------------- */
+/* ---- comparing one address ------------------------------------------------------------------- */
 
-static bool is_remapped(const struct comparison *c)
-{
-    if (!c->sample->is_internet)
-        return false;
-    return c->after.is_unmapped ||
-           !or_address_equal(&c->before.party.name.address, &c->after.party.name.address);
-}
-
-/* Returns the changed object that is closest to the loss, or else the owner of the address. */
-static const struct conf_object *find_cause(const struct comparison *c, const struct finding *f)
-{
-    const struct conf_diff *changes = c->diff->changes;
-    const struct conf_object *suspects[] = {
-        f->rule ? f->rule->object : NULL,
-        is_remapped(c) ? c->after.mapping : NULL,
-        is_remapped(c) ? c->before.mapping : NULL,
-        is_remapped(c) ? c->before.gateway : NULL,
-        c->before.party.object,
-        c->after.party.object,
-        f->end ? f->end->closed_gateway : NULL,
-        f->end && f->end->dn ? directory_find(c->after.settings->directory, f->end->dn) : NULL,
-        c->sample->cause};
-
-    for (size_t i = 0; i < sizeof(suspects) / sizeof(suspects[0]); i++) {
-        if (is_changed(c, suspects[i]))
-            return suspects[i];
-    }
-    if (changes->count == 1)
-        return changes->items->after ? changes->items->after : changes->items->before;
-    return c->sample->holder ? c->sample->holder : c->before.party.object;
-}
-
-/* With several gateways, only a DN says where the new mapping belongs. */
-static const char *advise_old_mapping(const struct comparison *c, const struct conf_object *mapping)
-{
-    const struct directory *directory = c->before.settings->directory;
-    const struct conf_object *old = directory_find(directory, mapping->dn);
-    const struct conf_object *first = directory_next(directory, CONF_GATEWAY, NULL);
-    const char *parent = "";
-
-    if (!old ||
-        strcasecmp(conf_str(old, "domain"),
-                   conf_str(directory_find(c->after.settings->directory, old->dn), "domain")) == 0)
-        return "";
-    if (directory_next(directory, CONF_GATEWAY, first))
-        parent =
-            TEXT(c->diff, "%s/cn=Mappings/cn=", directory_above(directory, old, CONF_GATEWAY)->dn);
-    return checked(c->diff,
-                   arena_printf(&c->diff->arena,
-                                ". To keep the old addresses, run: x400ctl add mapping \"%sFormer "
-                                "%s\" domain=%s \"or-prefix=%s\" direction=to-x400",
-                                parent, conf_str(old, "domain"), conf_str(old, "domain"),
-                                conf_str(old, "or-prefix")));
-}
-
-static const char *advice_for(const struct comparison *c, const struct finding *f,
-                              const struct conf_object *cause)
-{
-    const bool is_changed_in_place = directory_find(c->after.settings->directory, cause->dn);
-
-    if (f->may_be_catch_all && f->rule->object == cause)
-        return ". For a catch-all that takes only unknown names, use the condition "
-               "recipient:unknown";
-    if (cause->class_->id == CONF_MAPPING && is_changed_in_place && c->after.is_unmapped)
-        return advise_old_mapping(c, cause);
-    return "";
-}
-
-static const char *describe_mail(struct comparison *c, const struct delivery_sender *sender)
-{
-    const struct conf_object *owner = c->before.party.object;
-    const char *to = c->sample->address;
-
-    if (c->sample->is_made_up)
-        to = TEXT(c->diff, "addresses such as %s", to);
-    else if (owner && !c->sample->is_internet && has_same_owner(c))
-        to = conf_dn_leaf(owner->dn);
-    else if (!c->sample->is_internet)
-        to = impact_show_address(c->diff->impact, &c->before.party.name.address);
-    if (!sender)
-        return TEXT(c->diff, "mail for %s", to);
-    if (sender->is_internet)
-        return TEXT(c->diff, "mail for %s that arrives on the connector %s", to,
-                    sender->party.name);
-    if (sender->party.source) /* The partner's other senders may be unaffected. */
-        return TEXT(c->diff, "mail for %s from senders such as %s on the connector %s", to,
-                    impact_show_address(c->diff->impact, &sender->party.address),
-                    sender->party.name);
-    if (sender->party.object == owner)
-        return TEXT(c->diff, "mail for %s from a local sender", to);
-    return TEXT(c->diff, "mail from %s to %s", sender->party.name, to);
-}
-
-static struct loss *find_loss(struct delivery_diff *d, enum impact_kind kind,
-                              const struct conf_object *cause)
-{
-    for (struct list *link = d->losses.next; link != &d->losses; link = link->next) {
-        struct loss *loss = LIST_ITEM(link, struct loss, link);
-
-        if (loss->kind == kind && strcmp(loss->cause->dn, cause->dn) == 0)
-            return loss;
-    }
-    return NULL;
-}
-
-/* `sender` is NULL if the finding applies to all senders. */
-static void add_loss(struct comparison *c, const struct finding *f,
-                     const struct delivery_sender *sender)
-{
-    struct delivery_diff *d = c->diff;
-    const struct conf_object *cause = find_cause(c, f);
-    const char *recipient = TEXT(d, "%s %s", cause->dn, c->before.party.key);
-    const bool is_new_recipient = impact_is_first(d->impact, f->kind, slice_str(recipient));
-    struct loss *loss = find_loss(d, f->kind, cause);
-
-    if (loss) {
-        loss->others += is_new_recipient && !c->sample->is_made_up;
-        return;
-    }
-    loss = arena_alloc(&d->arena, sizeof(*loss));
-    if (!loss) {
-        d->impact->is_out_of_memory = true;
-        return;
-    }
-    *loss = (struct loss){.kind = f->kind, .cause = cause, .advice = advice_for(c, f, cause)};
-    loss->is_direct = !f->end || f->end->is_direct;
-    loss->example =
-        checked(d, arena_printf(&d->arena, "%s %s", describe_mail(c, sender), f->effect));
-    list_push_back(&d->losses, &loss->link);
-}
+/* Sender restrictions do not apply to a message without an originator. */
+static const struct delivery_sender permitted = {.is_internet = false};
 
 static void compare_senders(struct comparison *c)
 {
-    /* Sender restrictions do not apply to a message without an originator. */
-    static const struct delivery_sender permitted = {.is_internet = false};
     struct finding first = {.effect = NULL};
     const struct delivery_sender *affected = NULL;
     size_t arrived = 0, alike = 0;
 
-    for (size_t i = 0; i < c->diff->sender_count; i++) {
+    for (size_t i = 0; i < c->diff->sender_count && !c->diff->is_brief; i++) {
         const struct delivery_sender *sender = &c->diff->senders[i];
         struct finding finding;
 
@@ -524,7 +374,27 @@ static void compare_senders(struct comparison *c)
     if (arrived == 0)
         compare_message(c, &permitted, &first);
     if (first.effect)
-        add_loss(c, &first, alike == arrived ? NULL : affected);
+        delivery_add_loss(c, &first, alike == arrived ? NULL : affected);
+}
+
+static bool still_arrives(struct comparison *c)
+{
+    c->sender = &permitted;
+    follow(c, &c->after, NULL);
+    return arrives(&c->after) && delivery_has_same_owner(c);
+}
+
+static void check_new_forwarding(struct comparison *c)
+{
+    struct finding finding;
+
+    find_owner(c, &c->after);
+    c->before.party = c->after.party;
+    c->sender = &permitted;
+    follow(c, &c->after, NULL);
+    finding = find_stop(c);
+    if (finding.end && !finding.end->is_direct)
+        delivery_add_loss(c, &finding, NULL);
 }
 
 bool delivery_diff_compare(struct delivery_diff *d, const struct delivery_sample *sample)
@@ -535,51 +405,18 @@ bool delivery_diff_compare(struct delivery_diff *d, const struct delivery_sample
 
     c.members = d->followed_recipients < RECIPIENTS_FOLLOWED ? MEMBERS_FOLLOWED : FEW_MEMBERS;
     arena_reset(&d->scratch);
+    if (sample->is_new) {
+        check_new_forwarding(&c);
+        return false;
+    }
     find_owner(&c, &c.before);
     if (c.before.is_unmapped || (!sample->holder && !c.before.party.object))
         return false;
     find_owner(&c, &c.after);
+    if (is_given_up(&c))
+        return true;
+    if (d->is_brief && still_arrives(&c))
+        return false;
     compare_senders(&c);
     return c.is_newly_restricted;
-}
-
-/* ---- warnings -------------------------------------------------------------------------------- */
-
-/* These kinds describe a bounce more precisely, so a second warning would add nothing. None of them
- * says that mail is diverted. */
-static bool is_explained(const struct impact *h, const struct loss *loss)
-{
-    static const struct {
-        enum impact_kind kind;
-        bool is_about_targets; /* It explains only the failure of mail that is passed on. */
-    } others[] = {{IMPACT_ADDRESSES_CLAIMED},   {IMPACT_ROUTE_LOST},
-                  {IMPACT_STATION_CUT_OFF},     {IMPACT_MEMBERS_LOST},
-                  {IMPACT_RULE_CONDITION},      {IMPACT_PARTNERS_BLOCKED, true},
-                  {IMPACT_LEADS_NOWHERE, true}, {IMPACT_DEPUTY_CIRCLE, true}};
-
-    if (loss->kind == IMPACT_MAIL_DIVERTED)
-        return false;
-    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-        if (others[i].is_about_targets && loss->is_direct)
-            continue;
-        if (impact_has_warned(h, others[i].kind, loss->cause))
-            return true;
-    }
-    return false;
-}
-
-void delivery_diff_warn(struct delivery_diff *d)
-{
-    for (struct list *link = d->losses.next; link != &d->losses; link = link->next) {
-        const struct loss *loss = LIST_ITEM(link, struct loss, link);
-        const char *others = "";
-
-        if (is_explained(d->impact, loss))
-            continue;
-        if (loss->others)
-            others = TEXT(d, ". At least %zu other recipient%s affected", loss->others,
-                          loss->others == 1 ? " is" : "s are");
-        impact_report(d->impact, loss->kind, loss->cause, "%s%s%s", loss->example, others,
-                      loss->advice);
-    }
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses the senders and addresses of the delivery diff (delivery_diff.h). A changed recipient or
- * alias is tried with its own addresses. Any other object may affect everybody, so its change is
- * tried with a sample of the whole site. */
+ * alias is tried with its own addresses, and a changed rule with the recipients that it selects.
+ * Any other object may affect everybody, so its change is tried with a sample of the whole site. */
 #include "management/impact/delivery_diff.h"
 
-#include "base/compare.h"
+#include "base/words.h"
 #include "conf/directory/index/address_index.h"
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/served.h"
@@ -13,15 +13,16 @@
 
 /* Limits on the work for a large site or change. */
 enum {
-    CHANGED_SAMPLED = 500, /* recipients and aliases */
-    KINDS_OF_EDIT = 100,
+    CHANGED_IN_FULL = 500, /* Further changed recipients are tried briefly. */
+    FINDINGS_MAX = 1000,   /* More would only raise the count in a warning. */
     SAMPLED_OF_A_CLASS = 50,
     SAMPLED_IN_LARGE_SITE = 12,
     UNITS_SAMPLED = 100,
-    ADDRESSES_SAMPLED = 8, /* of one recipient */
     MAPPINGS_SAMPLED = 16,
-    SOURCE_SEARCHES = 16,
-    SOURCES_SAMPLED = 50, /* in each search */
+    DOMAINS_SAMPLED = 500,
+    FORWARDINGS_FOLLOWED = 16,
+    MATCHES_SAMPLED = 12,         /* of a rule's pattern */
+    RECIPIENTS_SEARCHED = 500000, /* for the patterns of all rules */
 };
 
 enum { ADDRESSED_CLASSES = CONF_RECIPIENT_CLASSES | 1u << CONF_ALIAS };
@@ -34,14 +35,13 @@ struct sampler {
     size_t map_count;
     struct address_map *own_maps[MAPPINGS_SAMPLED];
     size_t own_map_count;
-    size_t source_searches;
-    size_t kinds_of_edit;
+    size_t changed_recipients, searched_recipients;
     struct arena texts; /* reset for each recipient */
 };
 
 /* ---- senders --------------------------------------------------------------------------------- */
 
-static void add_local_sender(struct sampler *s)
+static void add_local_senders(struct sampler *s)
 {
     struct delivery_diff *d = &s->diff;
     const struct conf_object *mailboxes[SAMPLED_IN_LARGE_SITE];
@@ -57,7 +57,8 @@ static void add_local_sender(struct sampler *s)
         if (or_address_parse(slice_str(conf_recipient_address(o)), &d->arena, &party.address, NULL))
             continue;
         d->senders[d->sender_count++].party = party;
-        return;
+        if (d->sender_count == DELIVERY_MAILBOXES)
+            return;
     }
 }
 
@@ -77,18 +78,64 @@ static void add_remote_sender(struct delivery_diff *d, const struct conf_object 
     d->sender_count++;
 }
 
+static void add_partner(struct sampler *s, const struct conf_object *connector)
+{
+    const struct conf_object *gateway;
+
+    if (!connector || connector->class_->id != CONF_CONNECTOR ||
+        s->diff.sender_count == DELIVERY_MAILBOXES + DELIVERY_CONNECTORS)
+        return;
+    gateway = conf_gateway_behind(s->directory, connector);
+    if (gateway && gateway->class_->id == CONF_GATEWAY)
+        return;
+    if (impact_is_first(s->diff.impact, IMPACT_MAIL_STOPPED, slice_str(connector->dn)))
+        add_remote_sender(&s->diff, connector, false);
+}
+
+/* Returns the next rule that the change adds or alters, and that can take mail. */
+static const struct conf_rule *next_changed_rule(const struct impact *h, size_t *index)
+{
+    const struct conf_rules *rules = h->after->mail_rules;
+
+    while (rules && *index < rules->count) {
+        const struct conf_rule *rule = &rules->rule[(*index)++];
+
+        if (rule->is_enabled && rule->action != CONF_COPY && impact_is_changed(h, rule->object))
+            return rule;
+    }
+    return NULL;
+}
+
+static void add_named_partners(struct sampler *s, const struct conf_rule *rule)
+{
+    RULE_TERMS(term, rule) {
+        if (term->field != CONF_RULE_CONNECTOR || term->negated)
+            continue;
+        TERM_VALUES(v, term)
+            add_partner(s, conf_rule_find_named(s->directory, rule->object, term->field, v));
+    }
+}
+
+/* The partners that the change concerns come first. */
 static void add_partners(struct sampler *s)
 {
+    const struct conf_diff *changes = s->diff.changes;
     const struct conf_object *connectors[DELIVERY_CONNECTORS];
     const size_t count =
         directory_sample(s->directory, CONF_CONNECTOR, connectors, DELIVERY_CONNECTORS);
+    const struct conf_rule *rule;
 
-    for (size_t i = 0; i < count && i < DELIVERY_CONNECTORS; i++) {
-        const struct conf_object *gateway = conf_gateway_behind(s->directory, connectors[i]);
+    for (size_t i = 0; (rule = next_changed_rule(s->diff.impact, &i));)
+        add_named_partners(s, rule);
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct conf_diff_item *item = &changes->items[i];
 
-        if (!gateway || gateway->class_->id != CONF_GATEWAY)
-            add_remote_sender(&s->diff, connectors[i], false);
+        if (item->class_->id == CONF_CONNECTOR && item->before && item->after &&
+            conf_diff_alters(item, "originators"))
+            add_partner(s, item->before);
     }
+    for (size_t i = 0; i < count && i < DELIVERY_CONNECTORS; i++)
+        add_partner(s, connectors[i]);
 }
 
 static void add_gateways(struct sampler *s)
@@ -150,7 +197,7 @@ static void try_internet_forms(struct sampler *s, struct delivery_sample sample)
     struct or_address address;
 
     arena_reset(&s->texts);
-    if (or_address_parse(slice_str(sample.address), &s->texts, &address, NULL))
+    if (s->diff.is_brief || or_address_parse(slice_str(sample.address), &s->texts, &address, NULL))
         return;
     sample.is_internet = true;
     for (size_t i = 0; i < s->map_count; i++) {
@@ -169,11 +216,11 @@ static bool try_recipient(struct sampler *s, const struct conf_object *recipient
                           const struct conf_object *cause)
 {
     struct delivery_sample sample = {.holder = recipient, .cause = cause};
-    bool is_newly_restricted = false;
+    bool loses_on_purpose = false;
 
-    for (size_t i = 0; i < conf_count(recipient, "addresses") && i < ADDRESSES_SAMPLED; i++) {
+    for (size_t i = 0; i < conf_count(recipient, "addresses"); i++) {
         sample.address = conf_item(recipient, "addresses", i);
-        is_newly_restricted |= try_address(s, sample);
+        loses_on_purpose |= try_address(s, sample);
         try_internet_forms(s, sample);
     }
     if (recipient->class_->id == CONF_CONTACT) {
@@ -181,7 +228,7 @@ static bool try_recipient(struct sampler *s, const struct conf_object *recipient
         try_address(s, sample);
         try_internet_forms(s, sample);
     }
-    return is_newly_restricted;
+    return loses_on_purpose;
 }
 
 /* ---- changed recipients and aliases ---------------------------------------------------------- */
@@ -191,11 +238,9 @@ static void try_sources(struct sampler *s, const struct conf_object *recipient)
 {
     struct conf_sender sources = {.count = 0};
 
-    if (s->source_searches++ >= SOURCE_SEARCHES)
-        return;
     if (conf_find_sources(s->directory, recipient, &sources))
         s->diff.impact->is_out_of_memory = true;
-    for (size_t i = 1; i < sources.count && i <= SOURCES_SAMPLED; i++)
+    for (size_t i = 1; i < sources.count; i++)
         try_recipient(s, sources.objects[i], recipient);
     conf_sender_free(&sources);
 }
@@ -205,14 +250,15 @@ static void try_sources(struct sampler *s, const struct conf_object *recipient)
 static void try_alias(struct sampler *s, const struct conf_object *alias, bool is_old,
                       const struct conf_object *cause)
 {
-    const struct conf_object *owner =
-        conf_recipient_at(s->directory, conf_str(alias, "or-address"));
+    const struct conf_object *owner = NULL;
 
     try_address(s, (struct delivery_sample){.address = conf_str(alias, "internet-address"),
                                             .is_internet = true,
                                             .holder = is_old ? alias : NULL,
                                             .cause = cause});
-    if (owner && cause)
+    if (cause && s->diff.impact->after->mail_rules)
+        owner = conf_recipient_at(s->directory, conf_str(alias, "or-address"));
+    if (owner)
         try_recipient(s, owner, cause);
 }
 
@@ -221,80 +267,158 @@ static bool is_of(const struct conf_diff_item *item, unsigned classes)
     return classes & 1u << item->class_->id;
 }
 
-/* A new recipient has no existing address. */
-static bool has_existing_address(const struct conf_diff_item *item)
+static bool begins_with(const json_t *list, const json_t *start)
 {
-    return is_of(item, 1u << CONF_ALIAS) || (is_of(item, ADDRESSED_CLASSES) && item->before);
-}
-
-static void try_changed(struct sampler *s, const struct conf_diff_item *item)
-{
-    if (item->class_->id != CONF_ALIAS) {
-        if (try_recipient(s, item->before, item->before))
-            try_sources(s, item->before);
-        return;
+    JSON_FOR_AT(i, item, start) {
+        if (!json_equal(item, json_array_get(list, i)))
+            return false;
     }
-    if (item->before)
-        try_alias(s, item->before, true, item->before);
-    if (item->after)
-        try_alias(s, item->after, false, item->after);
-}
-
-static size_t count_values(const json_t *value)
-{
-    return json_is_array(value) ? json_array_size(value) : value != NULL;
-}
-
-/* Names the attributes of `a` that differ in `b`, and whether `b` has more or fewer values. */
-static void describe_edit(const struct conf_object *a, const struct conf_object *b, struct buf *out)
-{
-    if (!a || !b) {
-        buf_text(out, a ? "-" : "+");
-        return;
-    }
-    JSON_FOR_MEMBER(name, value, a->json) {
-        const json_t *other = json_object_get(b->json, name);
-
-        if (!json_equal(value, other))
-            buf_printf(out, " %s%d", name, COMPARE(count_values(value), count_values(other)));
-    }
-}
-
-/* A sample at even intervals would miss the one disabled mailbox among thousands that only get a
- * new display name. */
-static bool is_new_kind_of_edit(struct sampler *s, const struct conf_diff_item *item)
-{
-    struct impact *h = s->diff.impact;
-
-    if (s->kinds_of_edit == KINDS_OF_EDIT)
-        return false;
-    arena_reset(&h->arena);
-    buf_reset(&h->key);
-    buf_printf(&h->key, "edit of a %s", item->class_->name);
-    describe_edit(item->before, item->after, &h->key);
-    describe_edit(item->after, item->before, &h->key);
-    if (!impact_is_first(h, IMPACT_MAIL_STOPPED, buf_view(&h->key)))
-        return false;
-    s->kinds_of_edit++;
     return true;
 }
 
-static void try_changed_recipients(struct sampler *s)
+/* Returns true if `a` has an attribute that differs in `b`, and that may affect delivery. The
+ * addresses are not compared. */
+static bool differs_for_mail(const struct conf_object *a, const struct conf_object *b)
 {
-    const struct conf_diff *changes = s->diff.changes;
-    size_t count = 0, passed = 0, interval;
+    static const char harmless[] =
+        "addresses|display-name|note|ldap-dn|quota|size-quota|password-hash";
 
-    for (size_t i = 0; i < changes->count; i++)
-        count += has_existing_address(&changes->items[i]);
-    interval = 1 + count / CHANGED_SAMPLED;
-    for (size_t i = 0; i < changes->count; i++) {
-        const struct conf_diff_item *item = &changes->items[i];
-
-        if (!has_existing_address(item))
-            continue;
-        if (passed++ % interval == 0 || is_new_kind_of_edit(s, item))
-            try_changed(s, item);
+    JSON_FOR_MEMBER(name, value, a->json) {
+        if (!json_equal(value, json_object_get(b->json, name)) && words_index(harmless, name) < 0)
+            return true;
     }
+    return false;
+}
+
+static bool may_lose_mail(const struct conf_object *was, const struct conf_object *is)
+{
+    if (!begins_with(json_object_get(is->json, "addresses"),
+                     json_object_get(was->json, "addresses")))
+        return true;
+    return differs_for_mail(was, is) || differs_for_mail(is, was);
+}
+
+/* Returns the local recipient to which a mailbox or contact may forward its mail, or NULL. */
+static const struct conf_object *next_forwarder(const struct directory *directory,
+                                                const struct conf_object *o)
+{
+    const char *deputy = x4_json_text(o->json, "deputy");
+
+    if (o->class_->id == CONF_CONTACT)
+        return conf_recipient_at(directory, conf_recipient_address(o));
+    return deputy ? conf_party_recipient(directory, o, deputy) : NULL;
+}
+
+/* Two people may forward their mail to each other, which is a loop only while both are away. So the
+ * mailbox is also tried at the start of each absence on its mail's path. */
+static void try_forwarding(struct sampler *s, const struct conf_object *mailbox, bool is_new)
+{
+    const struct impact *h = s->diff.impact;
+    const struct conf_object *o = mailbox;
+    struct delivery_sample sample = {.address = conf_recipient_address(mailbox),
+                                     .holder = mailbox,
+                                     .cause = mailbox,
+                                     .is_new = is_new};
+
+    if (is_new)
+        delivery_diff_compare(&s->diff, &sample);
+    for (size_t i = 0; o && i < FORWARDINGS_FOLLOWED; i++) {
+        if (o->class_->id == CONF_MAILBOX && conf_time(o, "away-from", false, &sample.absence_ms) &&
+            sample.absence_ms > h->now_ms)
+            delivery_diff_compare(&s->diff, &sample);
+        o = next_forwarder(h->after->directory, o);
+        if (o == mailbox)
+            return;
+    }
+}
+
+/* A rule may redirect the mail of a new forwarding recipient to the mailbox or contact. */
+static void try_target(struct sampler *s, const struct conf_object *o)
+{
+    const struct directory *directory = s->diff.impact->after->directory;
+    const char *deputy = x4_json_text(o->json, "deputy");
+    struct delivery_sample sample = {.holder = o, .cause = o};
+
+    if (deputy)
+        sample.address = conf_party_address(directory, o, deputy);
+    else if (o->class_->id == CONF_CONTACT)
+        sample.address = conf_recipient_address(o);
+    if (sample.address)
+        try_address(s, sample);
+}
+
+/* Returns true if the recipient loses mail on purpose. */
+static bool try_changed_recipient(struct sampler *s, const struct conf_diff_item *item)
+{
+    const struct conf_rules *rules = s->diff.impact->after->mail_rules;
+    const struct conf_object *was = item->before;
+    const struct conf_object *is = item->after;
+    bool loses_on_purpose;
+
+    if (was && is && !may_lose_mail(was, is))
+        return false;
+    s->changed_recipients += was != NULL;
+    s->diff.is_brief = s->changed_recipients > CHANGED_IN_FULL;
+    loses_on_purpose = was && try_recipient(s, was, was);
+    if (loses_on_purpose)
+        try_sources(s, was);
+    if (is && json_object_get(is->json, "deputy") && !s->diff.impact->renamed)
+        try_forwarding(s, is, !was);
+    if (is && rules && rules->may_redirect)
+        try_target(s, is);
+    return loses_on_purpose;
+}
+
+/* ---- changed rules --------------------------------------------------------------------------- */
+
+static bool is_selected(struct sampler *s, const struct conf_rule *rule,
+                        const struct conf_object *recipient)
+{
+    struct impact *h = s->diff.impact;
+    const struct mts_envelope envelope = {.priority = MTS_NORMAL};
+    struct or_address address;
+    const struct mta_route_question question = {
+        .to = &address, .sent_as = &envelope, .at_ms = h->now_ms};
+    int result;
+
+    arena_reset(&s->texts);
+    if (or_address_parse(slice_str(conf_recipient_address(recipient)), &s->texts, &address, NULL))
+        return false;
+    result = mta_offline_matches(h->route_diff->after, question, rule, RECIPIENT_FIELDS, &s->texts);
+    h->is_out_of_memory |= result < 0;
+    return result > 0;
+}
+
+/* A pattern may select so few recipients that a sample of the site has none of them. */
+static void try_pattern(struct sampler *s, const struct conf_rule *rule)
+{
+    const struct conf_object *o = NULL;
+    size_t matches = 0;
+
+    while (matches < MATCHES_SAMPLED && s->searched_recipients++ < RECIPIENTS_SEARCHED &&
+           (o = directory_next_of(s->directory, CONF_RECIPIENT_CLASSES, o))) {
+        if (!is_selected(s, rule, o))
+            continue;
+        try_recipient(s, o, NULL);
+        matches++;
+    }
+}
+
+static void try_rule(struct sampler *s, const struct conf_rule *rule)
+{
+    RULE_TERMS(term, rule) {
+        TERM_VALUES(v, term) {
+            const struct conf_object *named = rule->values[v->index].owner;
+
+            named = named ? directory_find(s->directory, named->dn) : NULL;
+            if (term->field != CONF_RULE_TO || !named)
+                continue;
+            try_recipient(s, named, NULL);
+            try_sources(s, named);
+        }
+    }
+    if (delivery_rule_has_recipient_pattern(rule))
+        try_pattern(s, rule);
 }
 
 /* ---- changes that may affect everybody ------------------------------------------------------- */
@@ -344,27 +468,49 @@ static void try_domain(struct sampler *s, const struct conf_object *o)
                                             .cause = o});
 }
 
+/* Returns true if any of them loses mail on purpose. */
+static bool try_changed_addresses(struct sampler *s)
+{
+    const struct conf_diff *changes = s->diff.changes;
+    bool loses_on_purpose = false;
+
+    for (size_t i = 0; i < changes->count && s->diff.finding_count < FINDINGS_MAX; i++) {
+        const struct conf_diff_item *item = &changes->items[i];
+
+        if (is_of(item, CONF_RECIPIENT_CLASSES))
+            loses_on_purpose |= try_changed_recipient(s, item);
+        if (item->class_->id == CONF_ALIAS && item->before)
+            try_alias(s, item->before, true, item->before);
+        if (item->class_->id == CONF_ALIAS && item->after)
+            try_alias(s, item->after, false, item->after);
+    }
+    s->diff.is_brief = false;
+    return loses_on_purpose;
+}
+
 static void try_samples(struct sampler *s)
 {
     const struct conf_diff *changes = s->diff.changes;
     const struct conf_rules *rules = s->diff.impact->after->mail_rules;
+    const struct conf_rule *rule;
     bool may_affect_everybody = false;
     size_t domains = 0;
 
     for (size_t i = 0; i < changes->count; i++) {
         const struct conf_diff_item *item = &changes->items[i];
 
-        may_affect_everybody |= !is_of(item, ADDRESSED_CLASSES);
+        may_affect_everybody |= !is_of(item, ADDRESSED_CLASSES | 1u << CONF_ACCOUNT);
         if (is_of(item, 1u << CONF_MAPPING) && item->before && s->own_map_count < MAPPINGS_SAMPLED)
             add_map_of(s, item->before);
     }
-    try_changed_recipients(s);
-    /* A rule may redirect anybody's mail to a recipient that now has a sender restriction. */
-    if (s->source_searches > 0 && rules && rules->may_redirect)
+    /* A rule may redirect anybody's mail to a recipient that no longer accepts it. */
+    if (try_changed_addresses(s) && rules && rules->may_redirect)
         may_affect_everybody = true;
     if (may_affect_everybody)
         try_site(s);
-    for (size_t i = 0; i < changes->count && domains < CHANGED_SAMPLED; i++) {
+    for (size_t i = 0; (rule = next_changed_rule(s->diff.impact, &i));)
+        try_rule(s, rule);
+    for (size_t i = 0; i < changes->count && domains < DOMAINS_SAMPLED; i++) {
         const struct conf_diff_item *item = &changes->items[i];
 
         if (!item->before || !is_of(item, 1u << CONF_MAPPING | 1u << CONF_GATEWAY))
@@ -382,7 +528,7 @@ void impact_check_deliveries(struct impact *h, const struct conf_diff *changes)
     arena_init(&s.diff.scratch, MTA_FORECAST_ARENA);
     arena_init(&s.texts, MTA_FORECAST_ARENA);
     list_init(&s.diff.losses);
-    add_local_sender(&s);
+    add_local_senders(&s);
     add_partners(&s);
     add_gateways(&s);
     try_samples(&s);

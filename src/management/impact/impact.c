@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 enum { SCRATCH_MAX = 4 * LIMIT_ENVELOPE_ARENA };
+enum { REMARKS_LISTED = 20 };
 enum { CAUSES_LISTED = 1000 }; /* maximum number of causes listed for one warning */
 
 #define OF(id)     (1u << CONF_##id)
@@ -20,9 +21,6 @@ static const struct {
     const char *rest;       /* summary text that follows a count such as "12 more" */
     unsigned classes;       /* bit mask of the object classes to check */
     impact_check_fn *check; /* NULL if another check reports this kind */
-    /* if-no-impact ignores the warning. Scripts rely on the changes that it lets pass, so a new
-     * kind must be advisory. */
-    bool is_advisory;
 } kinds[IMPACT_KINDS] = {
     [IMPACT_ADDRESSES_CLAIMED] = {"addresses-claimed",
                                   "address spaces are no longer routed to their connectors",
@@ -47,7 +45,8 @@ static const struct {
     [IMPACT_CALLS_ITSELF] = {"calls-itself", "connectors point to this MTA", OF(CONNECTOR),
                              impact_check_partner},
     [IMPACT_ARCHIVE_CUT] = {"archive-cut", "archives have their retention reduced", OF(SERVER),
-                            impact_check_archive},
+                            impact_check_records},
+    [IMPACT_RECORDS_CUT] = {"records-cut", "records have their retention reduced"},
     [IMPACT_MAILBOX_CUT] = {"mailbox-cut", "mailboxes have their retention reduced", OF(MAILBOX),
                             impact_check_retention},
     [IMPACT_QUOTA_LOWERED] = {"quota-lowered", "default quotas are lowered", OF(SERVER),
@@ -75,29 +74,23 @@ static const struct {
     [IMPACT_LOOK_ALIKE] = {"look-alike",
                            "names and addresses have look-alike or invisible characters", ~0u,
                            impact_check_spelling},
-    [IMPACT_WILDCARD] = {"wildcard", "addresses contain a * that is not a wildcard",
-                         RECIPIENTS | OF(ALIAS), impact_check_wildcards},
+    [IMPACT_WILDCARD] = {"wildcard", "addresses look like patterns, but are not",
+                         RECIPIENTS | OF(ALIAS) | OF(GATEWAY), impact_check_wildcards},
     [IMPACT_RULE_CONDITION] = {"rule-condition", "problems were found in the conditions of rules"},
     [IMPACT_PARTNERS_BLOCKED] = {"partners-blocked", "targets will not receive mail from partners"},
     [IMPACT_LEADS_NOWHERE] =
         {"leads-nowhere", "members, forwarding recipients or other recipients will receive no mail",
          RECIPIENTS | OF(SERVER) | OF(RULE), impact_check_parties},
-    [IMPACT_DEPUTY_CIRCLE] = {"deputy-circle", "forwarding loops are created", OF(MAILBOX),
-                              impact_check_deputies},
     [IMPACT_RECEIPTS_DOUBLED] = {"receipts-doubled", "mailboxes may send receipts twice",
                                  OF(MAILBOX), impact_check_receipts},
-    [IMPACT_MAIL_STOPPED] = {"mail-stopped", "changes in the tested sample stop mail",
-                             .is_advisory = true},
-    [IMPACT_MAIL_DIVERTED] = {"mail-diverted", "changes in the tested sample divert mail",
-                              .is_advisory = true},
-    [IMPACT_MATCHES_NOTHING] = {"matches-nothing", "rules or addresses match no mail",
-                                RECIPIENTS | OF(GATEWAY), impact_check_patterns,
-                                .is_advisory = true},
+    [IMPACT_MAIL_STOPPED] = {"mail-stopped", "changes stop mail",
+                             OF(MAILBOX) | OF(LIST) | OF(CONNECTOR) | OF(GATEWAY),
+                             impact_check_allow_list},
+    [IMPACT_MAIL_DIVERTED] = {"mail-diverted", "changes divert mail"},
     [IMPACT_BOUNCES_OFF_SITE] = {"bounces-off-site", "aliases may send bounces off site", OF(ALIAS),
-                                 impact_check_alias_domain, .is_advisory = true},
+                                 impact_check_alias_domain},
     [IMPACT_DOMAIN_CHANGED] = {"domain-changed", "Internet domains must be set up in Postfix",
-                               OF(GATEWAY) | OF(MAPPING), impact_check_internet_domain,
-                               .is_advisory = true},
+                               OF(GATEWAY) | OF(MAPPING), impact_check_internet_domain},
 };
 
 /* ---- helpers for the checks ------------------------------------------------------------------ */
@@ -151,39 +144,65 @@ bool impact_is_changed(const struct impact *h, const struct conf_object *object)
                              directory_find(h->after->directory, object->dn);
 }
 
-/* Takes ownership of `text`. */
-static void add_warning(struct impact *h, enum impact_kind kind, const struct conf_object *object,
-                        json_t *text)
+bool impact_has_left(const struct impact *h, const struct conf_object *object)
 {
-    json_t *warning;
+    const struct conf_object *now;
 
-    if (!h->warnings[kind])
-        h->warnings[kind] = json_array();
-    if (!text) {
-        h->is_out_of_memory = true;
-        return;
-    }
-    warning = json_pack("{s:s, s:s, s:[], s:i, s:o}", "kind", kinds[kind].name, "object",
-                        object->dn, "causes", "count", 1, "text",
-                        json_sprintf("%s %s: %s", object->class_->name, conf_dn_leaf(object->dn),
-                                     json_string_value(text)));
-    if (json_array_append_new(h->warnings[kind], warning) != 0)
-        h->is_out_of_memory = true;
+    if (!object || !(h->is_leave || h->is_sync))
+        return false;
+    now = directory_find(h->after->directory, object->dn);
+    return !now || (h->is_sync && strstr(x4_json_text_or(now->json, "source", ""), SHEET_GONE));
+}
+
+/* A sync withholds every entry that has a harm. But a leaver must lose access at once, a joiner
+ * needs a mailbox, and a member that partners cannot reach still needs the list's local mail. */
+static bool is_remark(const struct impact *h, enum impact_kind kind,
+                      const struct conf_object *object)
+{
+    if (!h->is_sync || !h->after)
+        return false;
+    if (kind == IMPACT_MAIL_STOPPED)
+        return impact_has_left(h, object);
+    return kind == IMPACT_PARTNERS_BLOCKED || kind == IMPACT_BOUNCES_OFF_SITE;
+}
+
+static json_t *format_text(const struct conf_object *object, const char *format, va_list args)
+{
+    json_t *text = json_vsprintf(format, args);
+    json_t *whole = text ? json_sprintf("%s %s: %s", object->class_->name, conf_dn_leaf(object->dn),
+                                        json_string_value(text))
+                         : NULL;
+
     json_decref(text);
+    return whole;
+}
+
+/* Takes ownership of `item`. */
+static void append(struct impact *h, json_t **list, json_t *item)
+{
+    if (!*list)
+        *list = json_array();
+    h->is_out_of_memory |= json_array_append_new(*list, item) != 0;
 }
 
 void impact_report(struct impact *h, enum impact_kind kind, const struct conf_object *object,
                    const char *format, ...)
 {
+    const bool is_harm = !is_remark(h, kind, object);
     va_list args;
 
     va_start(args, format);
-    if (json_array_size(h->warnings[kind]) > WARNINGS_LISTED)
+    if (is_harm && json_array_size(h->warnings[kind]) > WARNINGS_LISTED)
         h->unlisted[kind]++;
-    else
-        add_warning(h, kind, object, json_vsprintf(format, args));
+    else if (is_harm)
+        append(h, &h->warnings[kind],
+               json_pack("{s:s, s:s, s:[], s:i, s:o}", "kind", kinds[kind].name, "object",
+                         object->dn, "causes", "count", 1, "text",
+                         format_text(object, format, args)));
+    else if (json_array_size(h->remarks) < REMARKS_LISTED)
+        append(h, &h->remarks, format_text(object, format, args));
     va_end(args);
-    if (impact_is_changed(h, object))
+    if (is_harm && impact_is_changed(h, object))
         impact_add_cause(h, kind, object->dn);
 }
 
@@ -394,6 +413,7 @@ struct impact *impact_find(struct mta *mta, const struct mta_settings *after,
                          .renamed_to = change->diff->renamed,
                          .now_ms = change->time_ms,
                          .is_sync = json_object_get(change->sheet, "left-out") != NULL,
+                         .is_leave = change->is_leave,
                          .io = mta_io(mta),
                          .examined = json_object(),
                          .partner_attributes = json_object(),
@@ -406,6 +426,7 @@ struct impact *impact_find(struct mta *mta, const struct mta_settings *after,
         return NULL;
     }
     route_sample_change(h->route_diff, change->diff);
+    impact_check_deliveries(h, change->diff);
     for (size_t i = 0; i < change->diff->count; i++)
         check_object(h, &change->diff->items[i]);
     check_imports(h, change);
@@ -414,9 +435,6 @@ struct impact *impact_find(struct mta *mta, const struct mta_settings *after,
     impact_check_site_space(h);
     impact_check_users_hosts(h);
     impact_preview_rules(h);
-    /* Ending the addresses of people who have left is the purpose of a leave and of a sync. */
-    if (!change->is_leave && !h->is_sync)
-        impact_check_deliveries(h, change->diff);
     h->routing = route_diff_finish(&h->route_diff);
     h->before = h->after = NULL;
     if (h->is_out_of_memory)
@@ -433,6 +451,7 @@ void impact_free(struct impact **impact)
         return;
     for (int kind = 0; kind < IMPACT_KINDS; kind++)
         json_decref(h->warnings[kind]);
+    json_decref(h->remarks);
     json_decref(h->routing);
     json_decref(h->rule_previews);
     json_decref(h->partner_attributes);
@@ -457,18 +476,7 @@ static json_t *summarize_excess(const struct impact *h, int kind, json_t *warnin
         json_sprintf("%zu more %s, beginning with %s", count, kinds[kind].rest, conf_dn_leaf(dn)));
 }
 
-enum category { HARM, REMARK, ADVISORY };
-
-/* A sync withholds every entry that has a harm. A member that partners cannot reach must still be
- * added, or it would lose the list's local mail too. */
-static enum category category_of(const struct impact *h, int kind)
-{
-    if (kinds[kind].is_advisory)
-        return ADVISORY;
-    return h->is_sync && kind == IMPACT_PARTNERS_BLOCKED ? REMARK : HARM;
-}
-
-static json_t *list_warnings(const struct impact *h, enum category category)
+json_t *impact_json(const struct impact *h)
 {
     json_t *all = json_array();
 
@@ -477,8 +485,6 @@ static json_t *list_warnings(const struct impact *h, enum category category)
         return NULL;
     }
     for (int kind = 0; kind < IMPACT_KINDS; kind++) {
-        if (category_of(h, kind) != category)
-            continue;
         JSON_FOR_AT(i, warning, h->warnings[kind]) {
             const bool is_summary = i == WARNINGS_LISTED && h->unlisted[kind] > 0;
             json_t *entry = is_summary ? summarize_excess(h, kind, warning) : json_incref(warning);
@@ -492,19 +498,9 @@ static json_t *list_warnings(const struct impact *h, enum category category)
     return all;
 }
 
-json_t *impact_json(const struct impact *h)
+const json_t *impact_remarks(const struct impact *h)
 {
-    return list_warnings(h, HARM);
-}
-
-json_t *impact_remarks_json(const struct impact *h)
-{
-    return list_warnings(h, REMARK);
-}
-
-json_t *impact_advisories_json(const struct impact *h)
-{
-    return list_warnings(h, ADVISORY);
+    return h->remarks;
 }
 
 json_t *impact_routing_json(const struct impact *h)

@@ -30,10 +30,9 @@ void impact_free(struct impact **impact);
 /* Returns the warnings as a list of the API type `Harm`, or NULL if out of memory. The length of
  * the list is bounded, however large the change is. */
 json_t *impact_json(const struct impact *impact);
-/* Like impact_json(), for the harms that a sync only shows. */
-json_t *impact_remarks_json(const struct impact *impact);
-/* Like impact_json(), for the warnings that if-no-impact and a sync ignore. */
-json_t *impact_advisories_json(const struct impact *impact);
+/* Returns the texts of the warnings for which a sync withholds nothing, or NULL if there are none.
+ */
+const json_t *impact_remarks(const struct impact *impact);
 /* Returns a new reference to a value of the API type `RoutingDiff`, whose size is bounded. Returns
  * NULL if no route changes. */
 json_t *impact_routing_json(const struct impact *impact);

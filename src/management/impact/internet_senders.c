@@ -23,7 +23,20 @@ static const struct conf_object *find_outside_sender(const struct directory *dir
     return owner && owner->class_->id != CONF_CONTACT ? owner : NULL;
 }
 
-/* An import may bring an alias for every mailbox, so each domain gets only one warning. */
+static bool had_outside_sender(const struct directory *directory, const char *domain)
+{
+    const struct conf_object *alias = NULL;
+
+    while ((alias = directory_next(directory, CONF_ALIAS, alias))) {
+        const char *other = strrchr(conf_str(alias, "internet-address"), '@');
+
+        if (other && strcasecmp(other, domain) == 0 && find_outside_sender(directory, alias))
+            return true;
+    }
+    return false;
+}
+
+/* Only the first alias in each domain gets a warning, because the mail server decides by domain. */
 void impact_check_alias_domain(struct impact *h, const struct conf_object *before,
                                const struct conf_object *after)
 {
@@ -34,9 +47,12 @@ void impact_check_alias_domain(struct impact *h, const struct conf_object *befor
     if (!domain || json_object_get(h->examined, domain))
         return;
     owner = find_outside_sender(h->after->directory, after);
-    if (!owner || find_outside_sender(h->before->directory, before))
+    (void)before;
+    if (!owner)
         return;
     h->is_out_of_memory |= json_object_set_new(h->examined, domain, json_true()) != 0;
+    if (had_outside_sender(h->before->directory, domain))
+        return;
     impact_report(
         h, IMPACT_BOUNCES_OFF_SITE, after,
         "the %s %s will send Internet mail from %s, but %s is not a domain of the "

@@ -31,8 +31,7 @@ static const struct conf_object *find_restricted(struct impact *h,
                : NULL;
 }
 
-/* Returns NULL if the failure has nothing to do with the sender. */
-static const char *find_fix(struct impact *h, const struct mta_forecast_end *end)
+const char *partner_find_fix(struct impact *h, const struct mta_forecast_end *end)
 {
     const struct conf_object *restricted;
 
@@ -51,7 +50,7 @@ static const char *find_fix(struct impact *h, const struct mta_forecast_end *end
 bool partner_warn(struct impact *h, const struct conf_object *holder, const char *source,
                   const struct mta_forecast_end *end)
 {
-    const char *fix = find_fix(h, end);
+    const char *fix = partner_find_fix(h, end);
 
     if (fix)
         impact_report(h, IMPACT_PARTNERS_BLOCKED, holder,
@@ -101,44 +100,6 @@ static bool pass_through_holder(struct forwarding *p, struct mta_route_question 
     return mta_question_redirect(q, &p->arena) == X4_OK;
 }
 
-/* Returns the rule that redirects this mail into a loop, or NULL. */
-static const struct conf_rule *find_looping_rule(struct forwarding *p,
-                                                 struct mta_offline_router *router,
-                                                 struct mta_route_question question)
-{
-    struct mta_forecast forecast = {.limit = 0};
-
-    p->impact->is_out_of_memory |=
-        mta_offline_forecast(router, question, &p->arena, &forecast) != X4_OK;
-    return forecast.ends && forecast.ends->obstacle == MTA_OBSTACLE_LOOP ? forecast.taken_by : NULL;
-}
-
-/* A new forwarding makes the target's own mail bounce if a rule redirects that mail to the holder.
- * Returns true after a warning. */
-static bool check_loop(struct forwarding *p, struct mta_route_question question)
-{
-    struct impact *h = p->impact;
-    const struct conf_rules *rules = h->after->mail_rules;
-    const struct conf_rule *rule;
-    struct or_address target;
-
-    if (h->is_sync) /* This kind of warning would withhold the entry. */
-        return false;
-    if (!rules || !rules->may_redirect || p->holder->class_->id == CONF_LIST)
-        return false;
-    if (or_address_parse(slice_str(p->target), &p->arena, &target, NULL))
-        return false;
-    question.to = &target;
-    rule = find_looping_rule(p, h->route_diff->after, question);
-    if (!rule || find_looping_rule(p, h->route_diff->before, question))
-        return false;
-    impact_report(h, IMPACT_RULE_CONDITION, p->holder,
-                  "mail for %s will bounce, because the rule %s redirects it to %s, which leads to "
-                  "a loop. Change the forwarding or the rule",
-                  p->target, conf_dn_leaf(rule->object->dn), conf_str(rule->object, "target"));
-    return true;
-}
-
 /* Returns true after a warning. */
 static bool try_connector(struct forwarding *p, const struct conf_object *connector)
 {
@@ -156,8 +117,6 @@ static bool try_connector(struct forwarding *p, const struct conf_object *connec
 
     rule_sample_connector(p->impact, connector, &p->arena, &sender);
     envelope.originator.address = sender.address;
-    if (check_loop(p, question))
-        return true;
     if (!pass_through_holder(p, &question, &to) ||
         or_address_parse(slice_str(p->target), &p->arena, &to, NULL))
         return false;

@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks the recipients that get mail on behalf of others: lists that lose their members,
- * unreachable members and forwarding recipients, and forwarding loops. */
+/* Checks the recipients that get mail on behalf of others: lists that lose most members,
+ * and unreachable members and forwarding recipients. The delivery diff (delivery_diff.h) only
+ * notices these if an address gets no mail at all. */
 #include "conf/schema/normal_form.h"
 #include "management/impact/route_diff.h"
 #include "mta/config/lists.h"
 
 #include <stdlib.h>
 
-enum {
-    FEW_MEMBERS = 2, /* Losing this many members causes no warning, unless none remains. */
-    DEPUTIES_FOLLOWED = 16,
-};
+enum { FEW_MEMBERS = 2 }; /* Losing this many members causes no warning, unless none remains. */
 
 /* ---- members that a list loses --------------------------------------------------------------- */
 
@@ -49,15 +47,6 @@ static bool is_most(size_t lost, size_t had)
     return 2 * lost > had && (lost > FEW_MEMBERS || (lost == had && had > 1));
 }
 
-static bool reaches_nobody(struct impact *h, const struct mta_settings *settings,
-                           const struct conf_object *list)
-{
-    const int result = mta_list_reaches_nobody(settings->directory, list);
-
-    h->is_out_of_memory |= result < 0;
-    return result > 0;
-}
-
 /* Comparing parsed addresses is slow, so it is done only if a plain text comparison suggests that
  * most members are lost. */
 void impact_check_members(struct impact *h, const struct conf_object *before,
@@ -66,23 +55,8 @@ void impact_check_members(struct impact *h, const struct conf_object *before,
     const size_t had = before && after ? conf_count(before, "members") : 0;
     size_t lost;
 
-    if (had == 0)
+    if (had == 0 || impact_has_warned(h, IMPACT_MAIL_STOPPED, after))
         return;
-    if (conf_count(after, "members") == 0) {
-        impact_report(
-            h, IMPACT_MEMBERS_LOST, after,
-            "the list had %zu member%s and will be empty, so nobody will receive its mail", had,
-            had == 1 ? "" : "s");
-        return;
-    }
-    /* Lists may contain each other, because each is expanded only once. But at least one of them
-     * must contain a real recipient, or the mail is dropped without a report. */
-    if (reaches_nobody(h, h->after, after) && !reaches_nobody(h, h->before, before)) {
-        impact_report(h, IMPACT_MEMBERS_LOST, after,
-                      "the list will contain only lists that are empty or contain each other, so "
-                      "nobody will receive its mail");
-        return;
-    }
     if (!is_most(count_lost(h, before, after, false), had))
         return;
     lost = count_lost(h, before, after, true);
@@ -134,7 +108,11 @@ static bool is_disabled_list(const struct conf_object *o)
 
 static bool is_empty_list(struct impact *h, const struct conf_object *o)
 {
-    return o->class_->id == CONF_LIST && reaches_nobody(h, h->after, o);
+    const int result =
+        o->class_->id == CONF_LIST ? mta_list_reaches_nobody(h->after->directory, o) : 0;
+
+    h->is_out_of_memory |= result < 0;
+    return result > 0;
 }
 
 static void check_party(struct impact *h, const struct impact_value *value)
@@ -182,12 +160,21 @@ static const char *const party_attributes[] = {
     "members", "deputy", "owner", "target", "default-recipients", "postmaster", "or-address"};
 enum { PARTY_ATTRIBUTES = sizeof(party_attributes) / sizeof(party_attributes[0]) };
 
+/* Returns true if the delivery diff has reported mail that fails after the object passes it on. */
+static bool has_stopped_forwarding(struct impact *h, const struct conf_object *o)
+{
+    return h->warnings[IMPACT_MAIL_STOPPED] &&
+           !impact_is_first(h, IMPACT_LEADS_NOWHERE, slice_str(o->dn));
+}
+
 void impact_check_parties(struct impact *h, const struct conf_object *before,
                           const struct conf_object *after)
 {
+    impact_each_new_value(h, after, before, "addresses", note_if_lost);
+    if (after && after->class_->id != CONF_LIST && has_stopped_forwarding(h, after))
+        return;
     for (size_t i = 0; i < PARTY_ATTRIBUTES; i++)
         impact_each_new_value(h, before, after, party_attributes[i], check_party);
-    impact_each_new_value(h, after, before, "addresses", note_if_lost);
 }
 
 static void check_if_lost(struct impact *h, const struct impact_value *value)
@@ -219,82 +206,4 @@ void impact_check_lost_addresses(struct impact *h)
         for (size_t i = 0; i < PARTY_ATTRIBUTES; i++)
             impact_each_new_value(h, NULL, o, party_attributes[i], check_if_lost);
     }
-}
-
-/* ---- circles of deputies --------------------------------------------------------------------- */
-
-struct period {
-    int64_t from, until;
-};
-
-static bool forwards_because_disabled(const struct conf_object *mailbox)
-{
-    return !conf_bool(mailbox, "enabled") &&
-           (conf_flags(mailbox, "deputy-when") & (1u << CONF_WHEN_DISABLED));
-}
-
-/* Returns the recipient to which a mailbox forwards all its mail during some part of the period
- * `when`, and narrows the period to that part. Returns NULL if there is no such recipient, or if
- * the mailbox keeps a copy. A contact always forwards to its target. */
-static const struct conf_object *forwarding_target(const struct directory *directory,
-                                                   const struct conf_object *o, struct period *when)
-{
-    const char *item = o->class_->id == CONF_MAILBOX ? conf_str(o, "deputy") : NULL;
-    int64_t ms;
-
-    if (o->class_->id == CONF_CONTACT)
-        return conf_recipient_at(directory, conf_recipient_address(o));
-    if (!item)
-        return NULL;
-    if (!forwards_because_disabled(o)) {
-        const bool forwards_when_away = conf_flags(o, "deputy-when") & (1u << CONF_WHEN_AWAY);
-        const bool keeps_copy = conf_bool(o, "enabled") && conf_bool(o, "deliver-to-both");
-
-        if (!forwards_when_away || keeps_copy)
-            return NULL;
-        if (conf_time(o, "away-from", false, &ms) && ms > when->from)
-            when->from = ms;
-        if (conf_time(o, "away-until", true, &ms) && ms < when->until)
-            when->until = ms;
-    }
-    return when->from < when->until ? conf_party_recipient(directory, o, item) : NULL;
-}
-
-/* Two people may forward their mail to each other. This is a loop only while both are away. Returns
- * the member of the loop whose DN sorts first, or NULL if there is no loop. */
-static const struct conf_object *find_forwarding_loop(struct impact *h,
-                                                      const struct directory *directory,
-                                                      const struct conf_object *start)
-{
-    struct period when = {h->now_ms, INT64_MAX};
-    const struct conf_object *o = start;
-    const struct conf_object *first = start;
-
-    for (int step = 0; step < DEPUTIES_FOLLOWED; step++) {
-        o = forwarding_target(directory, o, &when);
-        if (!o)
-            return NULL;
-        if (o == start)
-            return first;
-        if (conf_dn_compare(o->dn, first->dn) < 0)
-            first = o;
-    }
-    return NULL;
-}
-
-void impact_check_deputies(struct impact *h, const struct conf_object *before,
-                           const struct conf_object *after)
-{
-    const struct conf_object *first =
-        after ? find_forwarding_loop(h, h->after->directory, after) : NULL;
-
-    if (!first)
-        return;
-    if (before && find_forwarding_loop(h, h->before->directory, before))
-        return;
-    if (impact_is_first(h, IMPACT_DEPUTY_CIRCLE, slice_str(first->dn)))
-        impact_report(h, IMPACT_DEPUTY_CIRCLE, after,
-                      "its forwarding recipient %s forwards mail back to it while both are away, "
-                      "so that mail will bounce",
-                      conf_str(after, "deputy"));
 }

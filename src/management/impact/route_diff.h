@@ -142,6 +142,8 @@ bool route_costs_more(const struct route_diff *d, const struct route_outcome *o)
 enum impact_kind route_warn_of_change(struct route_diff *d, const struct route_outcome *o);
 /* Checks the changed backup route of such a message. */
 enum impact_kind route_warn_of_backup(struct route_diff *d, const struct route_outcome *o);
+/* Checks whether such a message has a route with TLS, and gets another route without it. */
+void route_warn_of_plain_text(struct route_diff *d, const struct route_outcome *o);
 /* Checks whether a message bypasses a sender or size restriction by taking another route. */
 enum impact_kind route_warn_of_bypass(struct route_diff *d, const struct route_outcome *plain,
                                       const struct route_outcome *o);

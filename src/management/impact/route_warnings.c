@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides which routing differences need a warning (route_diff.h). There are four cases: mail that
+/* Decides which routing differences need a warning (route_diff.h). There are five cases: mail that
  * a connector relayed now bounces, mail moves to another partner or to a higher cost, mail loses
- * its last backup route, or mail that a connector rejects is sent by another route. Operators
- * normally intend all other differences. */
+ * its last backup route, mail that a connector rejects is sent by another route, or encrypted mail
+ * gets a route without TLS. Operators normally intend all other differences. */
 #include "management/impact/route_diff.h"
 
 #include "base/words.h"
@@ -431,4 +431,64 @@ enum impact_kind route_warn_of_bypass(struct route_diff *d, const struct route_o
                       route_diff_describe_mail(d, o), refusing, taking, taking,
                       o->size ? "message-size-limit" : "restriction");
     return IMPACT_RESTRICTION_BYPASSED;
+}
+
+/* ---- routes without TLS ---------------------------------------------------------------------- */
+
+/* Returns a connector that has at least this TLS policy, and is tried before `other` or together
+ * with it. Returns NULL if there is none. */
+static const struct mta_offline_candidate *find_encrypted(const struct mta_offline_route *route,
+                                                          const struct mta_offline_candidate *other,
+                                                          enum conf_tls least)
+{
+    for (size_t i = 0; i < route->considered.count; i++) {
+        const struct mta_offline_candidate *candidate = &route->considered.items[i];
+
+        if (candidate->hop->tls >= least && candidate->row->cost <= other->row->cost)
+            return candidate;
+    }
+    return NULL;
+}
+
+/* Returns the connector with TLS whose mail `plain` gets, if that is new. Otherwise returns NULL.
+ */
+static const struct mta_offline_candidate *find_exposed(struct route_diff *d,
+                                                        const struct route_outcome *o,
+                                                        const struct mta_offline_candidate *plain)
+{
+    const struct mta_offline_candidate *old = find_considered(&o->before, plain->hop->dn);
+    const struct mta_offline_candidate *was = o->before.chosen.items;
+    const struct mta_offline_candidate *encrypted;
+
+    if (old && old->hop->tls != CONF_TLS_OFF) /* settings.c reports the loss of its own TLS. */
+        return NULL;
+    /* Trying out TLS lowers nothing. But whoever requires it must know of a route without it. */
+    if (old && !old->hop->closed)
+        return find_encrypted(&o->before, old, CONF_TLS_REQUIRED)
+                   ? NULL
+                   : find_encrypted(&o->after, plain, CONF_TLS_REQUIRED);
+    encrypted = find_encrypted(&o->after, plain, CONF_TLS_MIXED);
+    if (encrypted || o->before.chosen.count == 0 || was->hop->tls == CONF_TLS_OFF)
+        return encrypted;
+    return had_specific_route(d, o) && !is_carved_out(d, was->row, plain->row) ? was : NULL;
+}
+
+void route_warn_of_plain_text(struct route_diff *d, const struct route_outcome *o)
+{
+    for (size_t i = 0; i < o->after.considered.count && !d->impact->renamed; i++) {
+        const struct mta_offline_candidate *plain = &o->after.considered.items[i];
+        const struct mta_offline_candidate *exposed;
+
+        if (plain->hop->tls != CONF_TLS_OFF || plain->hop->closed)
+            continue;
+        exposed = find_exposed(d, o, plain);
+        if (!exposed || !route_diff_is_new(d, arena_printf(&d->arena, "plain %s %s",
+                                                           exposed->hop->dn, plain->hop->dn)))
+            continue;
+        impact_report(d->impact, IMPACT_SECURITY_LOWERED, o->sample->cause,
+                      "mail for %s is encrypted on the connector %s, but may be sent without TLS "
+                      "on the connector %s. To keep it encrypted, set tls on that connector too",
+                      route_diff_describe_mail(d, o), conf_dn_leaf(exposed->hop->dn),
+                      conf_dn_leaf(plain->hop->dn));
+    }
 }

@@ -144,6 +144,9 @@ void rule_warn_of_results(struct rule_trial *t);
 void rule_warn_of_new_meaning(struct rule_trial *t, const struct conf_rule *before);
 
 /* partner_mail.c */
+/* Returns the fix for mail that fails when it is passed on, in h->arena. Returns NULL if the
+ * failure has nothing to do with the sender. */
+const char *partner_find_fix(struct impact *h, const struct mta_forecast_end *end);
 /* Warns that a target of the holder is out of reach for mail from this connector, and returns true.
  * Returns false if the end is no such failure. */
 bool partner_warn(struct impact *h, const struct conf_object *holder, const char *source,

@@ -9,10 +9,7 @@
 #include "management/common/forecast_text.h"
 #include "text/ascii_text.h"
 
-enum {
-    NEARLY_ALL_PERCENT = 90,
-    TINY_SIZE = 100, /* Hardly any content is this short. */
-};
+enum { TINY_SIZE = 100 }; /* Hardly any content is this short. */
 
 #define WARN(t, ...)                                                                               \
     impact_report((t)->impact, IMPACT_RULE_CONDITION, (t)->rule->object, __VA_ARGS__)
@@ -163,9 +160,8 @@ static void check_internet_value(struct rule_trial *t, const struct filter_term 
         if (rule_value_selects(t, term, v, p))
             return;
     }
-    impact_report(t->impact, IMPACT_MATCHES_NOTHING, t->rule->object,
-                  "no address was found that matches '%.*s'%s", SLICE_ARG(v->text),
-                  advice_for_internet_value(v->text));
+    WARN(t, "no address was found that matches '%.*s'%s", SLICE_ARG(v->text),
+         advice_for_internet_value(v->text));
 }
 
 static void check_size(struct rule_trial *t, const struct filter_term *term,
@@ -366,55 +362,7 @@ static void check_matches_anything(struct rule_trial *t)
              conf_dn_leaf(t->earlier->object->dn));
 }
 
-/* Without the proof that check_matches_anything() needs, the samples may just have missed the mail.
- */
-static void check_has_examples(struct rule_trial *t)
-{
-    const struct conf_object *rule = t->rule->object;
-
-    if (json_array_size(t->examples) > 0 || t->earlier)
-        return;
-    if (impact_has_warned(t->impact, IMPACT_RULE_CONDITION, rule) ||
-        impact_has_warned(t->impact, IMPACT_MATCHES_NOTHING, rule))
-        return;
-    impact_report(t->impact, IMPACT_MATCHES_NOTHING, rule,
-                  "it applies to none of the sample messages; check its condition");
-}
-
 /* ---- mail that bounces ----------------------------------------------------------------------- */
-
-/* The samples that the condition names do not count, because the author has thought of them. */
-static bool is_nearly_all(const struct rule_side *side, enum party_kind kind)
-{
-    size_t tested = 0, selected = 0;
-
-    for (const struct rule_party *p = side->first; p; p = p->next) {
-        tested += p->kind == kind && !p->is_named;
-        selected += p->kind == kind && !p->is_named && p->is_selected;
-    }
-    return tested > 0 && 100 * selected >= NEARLY_ALL_PERCENT * tested;
-}
-
-static void check_bounces_nearly_all(struct rule_trial *t)
-{
-    const bool from_users = is_nearly_all(&t->senders, PARTY_MAILBOX);
-    const bool from_strangers = is_nearly_all(&t->senders, PARTY_STRANGER);
-    const bool from_outside = from_strangers && is_nearly_all(&t->senders, PARTY_CONNECTOR);
-    const bool to_strangers = is_nearly_all(&t->recipients, PARTY_STRANGER);
-    const char *to = to_strangers ? "" : " for local mailboxes";
-
-    if (t->rule->action != CONF_REJECT || !t->is_ordinary || json_array_size(t->examples) == 0)
-        return;
-    if (!is_nearly_all(&t->recipients, PARTY_MAILBOX))
-        return;
-    if (from_users && from_strangers)
-        WARN(t, "all or nearly all mail%s will bounce, including mail between local users", to);
-    else if (has_negated_term(t->rule)) /* An allow list is meant to bounce the rest. */
-        return;
-    else if (from_users || from_outside)
-        WARN(t, "all or nearly all mail from %s%s will bounce",
-             from_users ? "local users" : "outside", to);
-}
 
 static bool is_exempted(struct rule_trial *t, const struct rule_party *recipient)
 {
@@ -431,6 +379,8 @@ void rule_warn_of_sample(struct rule_trial *t, const struct rule_party *sender,
 {
     const bool is_from_partner = sender->source && sender->kind != PARTY_STRANGER;
 
+    if (impact_has_warned(t->impact, IMPACT_MAIL_STOPPED, t->rule->object))
+        return;
     for (const struct mta_forecast_end *end = forecast->ends; end; end = end->next) {
         if (!end->is_after_watched || !end->why)
             continue;
@@ -457,11 +407,9 @@ void rule_warn_of_sample(struct rule_trial *t, const struct rule_party *sender,
 
 void rule_warn_of_results(struct rule_trial *t)
 {
-    check_bounces_nearly_all(t);
     RULE_TERMS(term, t->rule) {
         TERM_VALUES(v, term)
             check_value(t, term, v);
     }
     check_matches_anything(t);
-    check_has_examples(t);
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The checks of individual settings: weakened security, implausible numbers, a reduced archive
- * retention, and conflicts over who sends a mailbox's receipts. */
+/* The checks of individual settings: weakened security, new allow lists, implausible numbers,
+ * reduced retention periods, and conflicts over who sends a mailbox's receipts. */
 #include "management/impact/checks.h"
 
 #include "conf/directory/check/check.h"
+#include "conf/directory/index/parties.h"
 #include "conf/directory/index/quota.h"
 #include "conf/schema/values.h"
 
@@ -154,6 +155,55 @@ void impact_check_security(struct impact *h, const struct conf_object *before,
     }
 }
 
+/* ---- allow lists ----------------------------------------------------------------------------- */
+
+static bool has_item(const struct conf_object *o, const char *attribute, const char *item)
+{
+    for (size_t i = 0; i < conf_count(o, attribute); i++) {
+        if (strcasecmp(conf_item(o, attribute, i), item) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Removing some entries says whose mail is meant, and so does closing a list to non-members. */
+static bool shuts_out_unnamed(const struct directory *directory, const struct setting *s)
+{
+    if (conf_count(s->after, s->name) == 0)
+        return false;
+    for (size_t i = 0; i < conf_count(s->before, s->name); i++) {
+        if (has_item(s->after, s->name, conf_item(s->before, s->name, i)))
+            return false;
+    }
+    for (size_t i = 0; s->after->class_->id == CONF_LIST && i < conf_count(s->after, s->name);
+         i++) {
+        if (conf_party_object(directory, s->after, conf_item(s->after, s->name, i)) == s->after)
+            return false;
+    }
+    return !has_item(s->after, s->name, "*");
+}
+
+/* No sample of senders can show whom an allow list omits, so the delivery diff leaves it to this
+ * check. */
+void impact_check_allow_list(struct impact *h, const struct conf_object *before,
+                             const struct conf_object *after)
+{
+    const bool is_gateway = after && after->class_->id == CONF_GATEWAY;
+    const struct setting s = {before, after, is_gateway ? "allow-from" : "accept-from"};
+
+    /* A leave replaces the last name in accept-from with its address. */
+    if (!before || !after || h->is_leave || h->is_sync)
+        return;
+    if (json_object_get(after->json, s.name) && shuts_out_unnamed(h->after->directory, &s))
+        impact_report(h, IMPACT_MAIL_STOPPED, after,
+                      "mail from every sender that the new %s does not name will be rejected",
+                      s.name);
+    else if (json_object_get(after->json, "reject-from") && has_item(after, "reject-from", "*") &&
+             !has_item(before, "reject-from", "*"))
+        impact_report(h, IMPACT_MAIL_STOPPED, after,
+                      "all its mail will be rejected, because reject-from matches every sender");
+}
+
 /* ---- numbers --------------------------------------------------------------------------------- */
 
 static bool is_new_value(const struct conf_object *before, const struct conf_object *after,
@@ -216,17 +266,29 @@ void impact_check_partner(struct impact *h, const struct conf_object *before,
                       conf_str(after, "remote-mta-name"));
 }
 
-void impact_check_archive(struct impact *h, const struct conf_object *before,
+void impact_check_records(struct impact *h, const struct conf_object *before,
                           const struct conf_object *after)
 {
+    /* An archive that has been disabled still has its messages. */
+    static const struct {
+        const char *attribute, *records;
+        enum impact_kind kind;
+    } periods[] = {{"archive-retention", "messages in the archive", IMPACT_ARCHIVE_CUT},
+                   {"tracking-retention", "tracking records", IMPACT_RECORDS_CUT},
+                   {"event-retention", "events", IMPACT_RECORDS_CUT}};
+
     if (!before || after != h->after->server)
         return;
-    if (h->before->archive && h->after->archive_ms < h->before->archive_ms)
-        impact_report(h, IMPACT_ARCHIVE_CUT, after,
-                      "archive-retention is reduced from %lld to %lld days, so older messages will "
-                      "be permanently deleted from the archive; rolling back does not restore them",
-                      (long long)conf_int(before, "archive-retention"),
-                      (long long)conf_int(after, "archive-retention"));
+    for (size_t i = 0; i < sizeof(periods) / sizeof(periods[0]); i++) {
+        const long long was = conf_int(before, periods[i].attribute);
+        const long long is = conf_int(after, periods[i].attribute);
+
+        if (is < was)
+            impact_report(h, periods[i].kind, after,
+                          "%s is reduced from %lld to %lld days, so any older %s will be "
+                          "permanently deleted; rolling back does not restore them",
+                          periods[i].attribute, was, is, periods[i].records);
+    }
 }
 
 /* The sizes of the mailboxes are not known here. Only a small limit gets a warning, because many

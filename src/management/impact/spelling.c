@@ -88,13 +88,6 @@ static void check_wildcard(struct impact *h, const struct impact_value *value)
             value->text);
 }
 
-void impact_check_wildcards(struct impact *h, const struct conf_object *before,
-                            const struct conf_object *after)
-{
-    impact_each_new_value(h, before, after, "addresses", check_wildcard);
-    impact_each_new_value(h, before, after, "internet-address", check_wildcard);
-}
-
 /* Returns true if the address has no attributes below its domain. */
 static bool is_whole_domain(struct impact *h, const struct or_address *address)
 {
@@ -121,7 +114,7 @@ static void check_pattern(struct impact *h, const struct impact_value *value)
     if (!strchr(a.key, '*') && !is_whole_domain(h, &a.address))
         return;
     if (!directory_find_address(h->after->directory, a.key))
-        impact_report(h, IMPACT_MATCHES_NOTHING, value->object,
+        impact_report(h, IMPACT_WILDCARD, value->object,
                       "its %s '%s' is taken as one literal address, and not as a pattern%s",
                       is_member ? "member" : value->attribute, impact_show_address(h, &a.address),
                       is_member ? ". To block a whole domain, add a rule with a condition such as "
@@ -132,15 +125,17 @@ static void check_pattern(struct impact *h, const struct impact_value *value)
 static void check_allowed_sender(struct impact *h, const struct impact_value *value)
 {
     if (strchr(value->text, '*'))
-        impact_report(h, IMPACT_MATCHES_NOTHING, value->object,
+        impact_report(h, IMPACT_WILDCARD, value->object,
                       "the * in '%s' is not a wildcard, so these senders will be refused. To allow "
                       "a whole domain, put only the domain into allow-from",
                       value->text);
 }
 
-void impact_check_patterns(struct impact *h, const struct conf_object *before,
-                           const struct conf_object *after)
+void impact_check_wildcards(struct impact *h, const struct conf_object *before,
+                            const struct conf_object *after)
 {
+    impact_each_new_value(h, before, after, "addresses", check_wildcard);
+    impact_each_new_value(h, before, after, "internet-address", check_wildcard);
     impact_each_new_value(h, before, after, "members", check_pattern);
     impact_each_new_value(h, before, after, "deputy", check_pattern);
     impact_each_new_value(h, before, after, "target", check_pattern);

@@ -64,7 +64,7 @@ static json_t *set_of(const json_t *list, struct buf *text)
 }
 
 /* Returns true if the file removes a list item that the earlier change added, or restores an item
- * that it removed. */
+ * that it removed. A file that has adopted any part of that change is not older than it. */
 static bool undoes_an_item(struct impact *h, const json_t *ours, const json_t *earlier)
 {
     json_t *sets[] = {set_of(json_object_get(earlier, "from"), &h->key),
@@ -72,21 +72,23 @@ static bool undoes_an_item(struct impact *h, const json_t *ours, const json_t *e
                       set_of(json_object_get(ours, "from"), &h->key),
                       set_of(json_object_get(ours, "to"), &h->key)};
     enum { BEFORE_EDIT, AFTER_EDIT, BEFORE_FILE, AFTER_FILE };
-    bool undoes = false;
+    bool undoes = false, adopts = false;
 
-    JSON_FOR_MEMBER(key, item, sets[BEFORE_FILE]) {
-        undoes |= !json_object_get(sets[AFTER_FILE], key) &&
-                  json_object_get(sets[AFTER_EDIT], key) &&
-                  !json_object_get(sets[BEFORE_EDIT], key);
+    JSON_FOR_MEMBER(key, item, sets[AFTER_EDIT]) {
+        if (json_object_get(sets[BEFORE_EDIT], key) || !json_object_get(sets[BEFORE_FILE], key))
+            continue;
+        adopts |= json_object_get(sets[AFTER_FILE], key) != NULL;
+        undoes |= !json_object_get(sets[AFTER_FILE], key);
     }
-    JSON_FOR_MEMBER(key, item, sets[AFTER_FILE]) {
-        undoes |= !json_object_get(sets[BEFORE_FILE], key) &&
-                  !json_object_get(sets[AFTER_EDIT], key) &&
-                  json_object_get(sets[BEFORE_EDIT], key);
+    JSON_FOR_MEMBER(key, item, sets[BEFORE_EDIT]) {
+        if (json_object_get(sets[AFTER_EDIT], key) || json_object_get(sets[BEFORE_FILE], key))
+            continue;
+        adopts |= !json_object_get(sets[AFTER_FILE], key);
+        undoes |= json_object_get(sets[AFTER_FILE], key) != NULL;
     }
     for (size_t i = 0; i < sizeof(sets) / sizeof(sets[0]); i++)
         json_decref(sets[i]);
-    return undoes;
+    return undoes && !adopts;
 }
 
 static bool is_list_change(const json_t *change)
@@ -106,8 +108,10 @@ static bool undoes_attribute(struct impact *h, json_t *open, const char *name,
     const bool restores =
         follows && (json_equal(then, filed) ||
                     (json_is_null(then) && json_equal(json_object_get(earlier, "default"), filed)));
+    /* An edited address looks like one that the file has never had. Its loss is mail-stopped. */
+    const bool has_items = is_list_change(ours) && strcmp(name, "addresses") != 0;
 
-    if (restores || (is_list_change(ours) && undoes_an_item(h, ours, earlier))) {
+    if (restores || (has_items && undoes_an_item(h, ours, earlier))) {
         json_object_del(open, name);
         return true;
     }
@@ -168,10 +172,12 @@ void impact_check_revision(struct impact *h, const json_t *record, const json_t 
         open = json_object_get(h->open_changes, key);
         ours = json_string_value(open);
         arena_reset(&h->arena);
-        if (open && !ours)
-            check_attributes(h, record, change, open);
-        if (strcmp(kind, "changed") == 0)
+        /* A file that has the object is not older than its creation. */
+        if (strcmp(kind, "changed") == 0) {
+            if (open && !ours)
+                check_attributes(h, record, change, open);
             continue;
+        }
         if (ours && strcmp(ours, kind) != 0)
             report(h, record, change,
                    arena_printf(&h->arena, "%s, although %s %s it",

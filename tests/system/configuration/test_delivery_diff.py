@@ -4,12 +4,12 @@ import json
 import re
 
 import pytest
-from commands.terminal import PROMPT, at_terminal, run_at_terminal
+from commands.terminal import PROMPT, at_terminal
 from configuration.rule_site import OUTSIDE, site_file
 from harness.api import Api
 from harness.gateway import DOMAIN, gateway_dn
-from harness.mta import X400CTL, Mta
-from harness.site import Place
+from harness.mta import Mta
+from harness.site import Place, connector
 
 PARIS = Place('bistro', country='FR')
 OURS = 'O=Test; P=LONDON; A= ; C=GB'
@@ -52,7 +52,7 @@ def dry_run(mta, words):
 
 
 def is_silent(answer):
-    return answer['warnings'] == [] and 'advisories' not in answer
+    return answer['warnings'] == [] and 'harms' not in answer
 
 
 def rule(condition, *action):
@@ -74,7 +74,21 @@ def rule(condition, *action):
     (('set', 'di', f'addresses=S=Diana; {OURS}'), 'mail-stopped', 'S=di;.*no longer belongs to a recipient$'),
     (('set', 'bob', 'enabled=false'), 'mail-stopped', '^mailbox bob: mail for bob will bounce'),
     (('set', 'team', 'enabled=false'), 'mail-stopped', 'team will bounce'),
-    (('set', 'bob', 'accept-from=di'), 'mail-stopped', 'mail for cy will bounce when it is passed on to bob'),
+    (('set', 'bob', 'reject-from=ann'), 'mail-stopped',
+     'from ann to cy will bounce when it is passed on to bob'),
+    (('set', 'di', 'reject-from=*'), 'mail-stopped', 'reject-from matches every sender'),
+    (('set', 'di', 'accept-from=ann'), 'mail-stopped', 'every sender that the new accept-from does not name'),
+    (('set', 'eve', 'accept-from=cy'), 'mail-stopped', 'the new accept-from'),
+    (('set', 'team', 'accept-from=di'), 'mail-stopped', 'the new accept-from'),
+    (('set', 'Paris', 'accept-from=di'), 'mail-stopped', 'the new accept-from'),
+    (('set', 'Internet', 'allow-from=example.org'), 'mail-stopped', 'the new allow-from'),
+    (('set', 'team', 'members='), 'mail-stopped', 'mail for team will'),
+    (('set', 'bob', 'deputy=cy'), 'mail-stopped', 'mail for bob will bounce.*loop'),
+    (('set', 'bob', 'deputy=cy', 'away-from=2090-01-01'), 'mail-stopped',
+     'planned absence, mail for bob.*loop'),
+    (('set', 'di', 'deputy=eve', 'away-from=2090-01-01'), 'mail-stopped',
+     'absence.*accept-from.*mailbox eve'),
+    (rule('-from:ann', '--reject'), 'mail-stopped', 'will bounce'),
     (('delete', 'eve'), 'mail-stopped', 'S=eve;.*will bounce'),
     (CATCH_ALL, 'mail-diverted', 'mail for ann will be redirected to di.*recipient:unknown$'),
     (rule(f'connector:"to gate" to:*@{DOMAIN}', '--redirect', 'di'), 'mail-diverted',
@@ -89,56 +103,92 @@ def rule(condition, *action):
     (('set', 'Paris', f'originators=O=Sales; {PARIS.space}'), 'mail-stopped',
      'from senders such as S=Doe.* on the connector Paris will bounce'),
     (rule('recipient:local', '--hold'), 'mail-stopped', 'will be held'),
-    (('member', 'add', 'Blocked', '*@bad.example'), 'matches-nothing', r'\*.*bad.example.*not as a pattern'),
-    (('member', 'add', 'Blocked', f'S=*; {PARIS.space}'), 'matches-nothing', 'not as a pattern'),
-    (('member', 'add', 'Blocked', PARIS.space), 'matches-nothing', 'not as a pattern'),
-    (('set', 'Internet', 'allow-from=*@good.example'), 'matches-nothing', 'not a wildcard'),
-    (rule('from:a@one.example;b@one.example', '--reject'), 'matches-nothing', 'with commas'),
-    (rule('from:*@münchen.example,a@one.example', '--reject'), 'matches-nothing', 'xn--'),
-    (rule('to:S=nobody* recipient:local', '--reject'), 'matches-nothing', 'none of the sample messages')])
+    (('member', 'add', 'Blocked', '*@bad.example'), 'wildcard', r'\*.*bad.example.*not as a pattern'),
+    (('member', 'add', 'Blocked', f'S=*; {PARIS.space}'), 'wildcard', 'not as a pattern'),
+    (('member', 'add', 'Blocked', PARIS.space), 'wildcard', 'not as a pattern'),
+    (rule('from:a@one.example;b@one.example', '--reject'), 'rule-condition', 'with commas'),
+    (rule('from:*@münchen.example,a@one.example', '--reject'), 'rule-condition', 'xn--')])
 def test_a_loss_has_one_warning(unchanged, words, kind, text):
     answer = dry_run(unchanged, words)
-    [advisory] = (one for one in answer['advisories'] if one['kind'] != 'domain-changed')
-    assert (advisory['kind'], answer['warnings']) == (kind, [])
-    assert re.search(text, advisory['text'])
+    [harm] = (one for one in answer['harms'] if one['kind'] != 'domain-changed')
+    assert harm['kind'] == kind and re.search(text, harm['text'])
 
 
-@pytest.mark.parametrize('words, harm', [
-    (rule(f'to:*@{DOMAIN}', '--redirect', 'me@elsewhere.example'), 'partners-blocked'),
-    (rule('size>100', '--redirect', 'di'), 'rule-condition')])
-def test_another_warning_does_not_hide_a_diversion(unchanged, words, harm):
-    answer = dry_run(unchanged, words)
-    assert answer['harms'][0]['kind'] == harm and answer['advisories'][0]['kind'] == 'mail-diverted'
+def kinds(answer):
+    return [harm['kind'] for harm in answer.get('harms', [])]
 
 
-def test_a_bad_forwarding_does_not_hide_a_lost_address(unchanged):
-    answer = dry_run(unchanged, ('set', 'di', f'addresses=S=Diana; {OURS}', 'deputy=Blocked'))
-    assert answer['harms'][0]['kind'] == 'leads-nowhere' and 'S=di;' in answer['advisories'][0]['text']
+@pytest.mark.parametrize('words, expected', [
+    (rule(f'to:*@{DOMAIN}', '--redirect', 'me@elsewhere.example'), 'mail-diverted partners-blocked'),
+    (rule('size>100', '--redirect', 'di'), 'mail-diverted rule-condition'),
+    (('set', 'di', f'addresses=S=Diana; {OURS}', 'deputy=Blocked'), 'mail-stopped leads-nowhere'),
+    (('set', 'Internet', 'allow-from=*@good.example'), 'mail-stopped wildcard')])
+def test_one_fault_does_not_hide_another(unchanged, words, expected):
+    assert kinds(dry_run(unchanged, words)) == expected.split()
 
 
 def test_a_restriction_warns_of_mail_that_a_rule_redirects(mta):
     mta.ctl(*rule('to:ann', '--redirect', 'di'))
-    [advisory] = dry_run(mta, ('set', 'di', 'accept-from=bob'))['advisories']
-    assert advisory['text'].startswith('mailbox di: mail for ann will bounce when it is passed on to di')
+    [warning] = dry_run(mta, ('set', 'di', 'reject-from=bob'))['warnings']
+    assert warning.startswith('mailbox di: mail from bob to ann will bounce when it is passed on to di')
+
+
+def test_a_leave_warns_only_of_other_addresses_that_lose_their_mail(mta):
+    assert is_silent(dry_run(mta, ('leave', 'bob')))
+    mta.ctl('set', 'cy', 'enabled=false')
+    [warning] = dry_run(mta, ('leave', 'bob'))['warnings']
+    assert 'mail for cy will bounce' in warning
+    mta.ctl('member', 'remove', 'team', OUTSIDE)
+    [warning] = dry_run(mta, ('leave', 'ann'))['warnings']
+    assert 'mail for team will' in warning
 
 
 def test_a_few_losses_among_many_harmless_edits_are_found(mta):
+    """Each kind of edit is harmless for all but one object, and there are more than get every sender."""
     here, api = mta.place, Api(mta)
-    objects = {here.mailbox(f'u{n:04}'): {'addresses': [here.user(f'u{n}')]} for n in range(1500)}
-    api.post('/v1/apply', {'objects': objects})
-    for n, attributes in enumerate(objects.values()):
-        attributes['addresses'].append(here.user(f'second{n}'))
-    assert is_silent(api.post('/v1/apply', {'objects': objects}, dry_run=1))
-    objects[here.mailbox('u0701')]['enabled'] = False
-    del objects[here.mailbox('u0902')]['addresses'][0]
-    advisories = api.post('/v1/apply', {'objects': objects}, dry_run=1)['advisories']
-    assert [advisory['object'] for advisory in advisories] == [here.mailbox('u0701'), here.mailbox('u0902')]
+    names = [f'u{n:04}' for n in range(3000)]
+    people = {name: {'addresses': [here.user(name)]} for name in names}
+    lists = {name: {'addresses': [here.user(f'{name}-list')], 'members': [name]} for name in names[::10]}
+
+    def apply(**options):
+        objects = {**{here.mailbox(name): people[name] for name in people},
+                   **{f'{here.base}/cn=Distribution Lists/cn={name}-list': lists[name] for name in lists}}
+        return api.post('/v1/apply', {'objects': objects}, **options)
+
+    apply()
+    for name, attributes in people.items():
+        attributes['addresses'] += [here.user(f'second-{name}')]
+        attributes.update({'deputy': 'di', 'away-from': '2090-01-01'})
+    for attributes in lists.values():
+        attributes['members'] = ['di']
+    assert is_silent(apply(dry_run=1))
+    people['u2901']['deputy'], people['u2902']['deputy'] = 'u2902', 'u2901'
+    people['u2903']['addresses'][0] = here.user('other')
+    lists['u2910']['members'] = ['u2910-list']
+    causes = {cause.rpartition('=')[2] for harm in apply(dry_run=1)['harms'] for cause in harm['causes']}
+    assert causes == {'u2901', 'u2902', 'u2903', 'u2910-list'}
+
+
+def test_a_rule_for_somebody_outside_the_sample_is_followed(mta):
+    here, partners = mta.place, [Place(f'partner{n:02}') for n in range(40)]
+    objects = {here.mailbox(f'u{n:04}'): {'addresses': [here.user(f'u{n:04}')]} for n in range(1500)}
+    objects[here.mailbox('u0702')]['deputy'] = 'u0703'
+    objects.update({here.connector(partner): connector(here, partner) for partner in partners})
+    Api(mta).post('/v1/apply', {'objects': objects})
+    for words, text in ((rule('to:u0703', '--reject'), 'mail for u0702 will bounce'),
+                        (rule('to:u0703', '--redirect', 'u0702'), 'mail for u0703 will bounce.*loop'),
+                        (rule('to:S=u0704*', '--redirect', 'di'), 'mail for u0704 will be redirected'),
+                        (rule('connector:"to partner17" to:*', '--redirect', 'di'), 'to partner17 will be'),
+                        (('set', 'to partner17', f'originators=O=Sales; {partners[17].space}'), 'partner17')):
+        assert re.search(text, dry_run(mta, words)['harms'][0]['text']), words
 
 
 @pytest.mark.parametrize('words', [
     ('set', 'ann', 'size-quota=5G'), ('set', 'ann', 'deputy=di'), ('set', 'cy', 'deputy='),
-    ('set', 'di', 'accept-from=ann'), ('set', 'di', f'addresses+=S=Diana; {OURS}'),
-    ('set', 'Internet', 'allow-from=example.org'), ('set', 'Paris', 'enabled=false'),
+    ('set', 'di', 'reject-from=ann'), ('set', 'di', f'addresses+=S=Diana; {OURS}'),
+    ('set', 'team', 'accept-from=team'), ('set', 'eve', 'accept-from+=ann'),
+    ('set', 'Paris', 'enabled=false'),
+    ('set', 'di', 'deputy=cy', 'away-from=2090-01-01'), rule('to:S=nobody* recipient:local', '--reject'),
     ('add', 'alias', f'bob@{DOMAIN}', 'cy', 'direction=to-x400'),  # cy forwards to bob
     ('add', 'alias', f'sales@{DOMAIN}', 'bob'), ('member', 'remove', 'team', OUTSIDE),
     ('member', 'add', 'Blocked', 'mallory@spam.example'), ('rename', 'bob', 'Robert', '--new-address'),
@@ -161,35 +211,22 @@ def test_the_advice_for_a_new_domain_keeps_the_addresses(unchanged):
     answer = Api(unchanged).post('/v1/apply', {'objects': {
         f'{mappings}/cn=Main': {'domain': 'new.example.com', 'or-prefix': OURS},
         f'{mappings}/cn=Former': {'domain': DOMAIN, 'or-prefix': OURS, 'direction': 'to-x400'}}}, dry_run=1)
-    assert answer['warnings'] == [] and [one['kind'] for one in answer['advisories']] == ['domain-changed']
+    assert kinds(answer) == ['domain-changed']
 
 
-def test_scripts_are_not_stopped(mta):
-    """Each of these succeeded before there were advisories."""
-    api = Api(mta)
-    answer = mta.ctl('delete', 'eve')
-    # Older releases of x400ctl refuse a removal if `warnings` has more than the texts of `harms`.
-    assert answer['advisories'] and answer['warnings'] == []
+def test_a_script_is_stopped_only_on_request(mta):
     objects = mta.ctl('export')['objects']
-    objects[mta.place.mailbox('ann')]['enabled'] = False
+    objects[mta.place.mailbox('di')]['enabled'] = False
     site = json.dumps({'objects': objects}).encode()
-    assert mta.ctl('apply', '-', '--if-no-impact', text_input=site)['advisories']
-    answer = api.call('PATCH', f'/v1/objects{mta.place.mailbox("bob")}', {'enabled': False}, if_no_impact=1)
-    assert answer['advisories'] and not {'withheld', 'harms'} & set(answer)
+    status, _, error = mta.run('apply', '-', '--if-no-impact', text_input=site)
+    assert status == 1 and 'mail for di will bounce' in error and 'enabled' not in mta.ctl('show', 'di')
+    assert kinds(mta.ctl('apply', '-', text_input=site)) == ['mail-stopped']
+    assert kinds(mta.ctl('delete', 'eve')) == ['mail-stopped']
     assert mta.run(*CATCH_ALL)[0] == 0
-
-
-def test_a_script_at_a_terminal_is_warned_but_not_asked(mta):
-    status, screen = run_at_terminal(['sh', '-c', '"$@" && echo next step', 'script',
-                                      X400CTL, '--socket', mta.socket, 'delete', 'eve'])
-    assert status == 0 and PROMPT not in screen
-    assert re.search('(?s)Warning +mailbox eve: mail for.*next step', screen)
 
 
 def test_people_are_asked(unchanged):
     revision = unchanged.ctl('set', 'ann', 'quota=1', '--dry-run')['revision']
-    answer = Api(unchanged).call('DELETE', f'/v1/objects{unchanged.place.mailbox("eve")}', if_no_warning=1)
-    assert answer['withheld']
     status, screen = at_terminal(unchanged, *CATCH_ALL)
     assert status == 1 and PROMPT in screen
     assert unchanged.ctl('set', 'ann', 'quota=1', '--dry-run')['revision'] == revision

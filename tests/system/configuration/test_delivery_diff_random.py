@@ -29,7 +29,7 @@ INTERNET_ADDRESSES = [f'info@{DOMAIN}',
 OURS = 'O=Test; P=LONDON; A= ; C=GB'
 # The kinds of warning that say that mail will not arrive where it did.
 LOSS_KINDS = {'mail-stopped', 'mail-diverted', 'route-lost', 'route-moved', 'members-lost', 'leads-nowhere',
-              'partners-blocked', 'deputy-circle', 'rule-condition'}
+              'partners-blocked', 'rule-condition'}
 AUTHOR = 'abe'  # This mailbox only sends, and never changes.
 
 
@@ -218,7 +218,7 @@ class RandomSite:
 
 
 def check(site, change, answer, before, after):
-    warnings = answer.get('harms', []) + answer.get('advisories', [])
+    warnings = answer.get('harms', [])
     kinds = {warning['kind'] for warning in warnings}
     if change in RandomSite.ACCIDENTS:
         lost = {mail: (places, after.get(mail)) for mail, places in before.items()
@@ -232,7 +232,9 @@ def check(site, change, answer, before, after):
     is_diverted = any(after.get(mail, set()) - before[mail] for mail in lost)
     if is_diverted and change is RandomSite.add_wide_rule:
         assert kinds & {'mail-diverted', 'mail-stopped'}, lost
-    return bool(lost), bool(kinds & {'mail-stopped', 'mail-diverted'})
+    # A new accept-from also shuts out the senders that this test does not have.
+    return bool(lost), any(warning['kind'] in ('mail-stopped', 'mail-diverted')
+                           and 'the new accept-from' not in warning['text'] for warning in warnings)
 
 
 @pytest.mark.parametrize('seed', SEEDS)
@@ -258,7 +260,7 @@ def test_a_change_that_loses_real_mail_has_warned(crossing, seed):
             assert before != after or not claims_loss
             losses += has_lost
             # The administrator rolls back, so all addresses keep existing.
-            if answer['warnings'] or 'advisories' in answer or change in site.REFUSALS:
+            if answer['warnings'] or change in site.REFUSALS:
                 site.objects = old_objects
                 assert site.apply()
             else:

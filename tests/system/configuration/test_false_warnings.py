@@ -26,8 +26,9 @@ OFFICE = ('first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'stat
           'cluster-maintenance', 'programs', 'monitoring', 'rules')
 CENTRE = ('aftn', 'aftn-routes', 'gateway-move')
 SWIM_CENTRE = ('swim',)
-# With these two commands somebody does lose something, and the guide goes on to deal with that.
+# With these commands somebody does lose something, and the guide goes on to deal with that.
 TRUE_WARNINGS = {'user listen --certificate': 'user agents rely on its',
+                 'set Paris tls=required': 'without TLS on the connector Berne',
                  'set TCP freebind=true local-addresses=': 'clients can no longer connect'}
 EXCHANGE = ('Obj-Class,Directory Name,Display Name,E-mail Addresses\r\n'
             'Mailbox,dora,Dora Lind,X400:c=GB;a= ;p=ACME;o=London;s=Lind;g=Dora;\r\n')
@@ -50,7 +51,7 @@ def start_site(directory, domain):
 
 
 def impact_of(answer):
-    return [warning['text'] for warning in answer.get('harms', []) + answer.get('advisories', [])]
+    return [warning['text'] for warning in answer.get('harms', [])]
 
 
 def warnings_of(mta, line, home):
@@ -151,11 +152,11 @@ FIXES = {
     'remote-mta-name': ('connector', 'PARIS2'),
     'resume-transfers': ('connector', 'false'), 'schedule': ('connector', 'always'),
     'share-address-space': ('server', 'true'), 'silence-alarm': ('connector', '8h'),
-    'tracking-retention': ('server', '7d'), 'two-way-alternate': ('connector', 'true'),
+    'two-way-alternate': ('connector', 'true'),
 }
 # The advice for these is conditional, because they can cost somebody something.
 OTHER_FIXES = {'conformance', 'default-kind', 'direction', 'drop-labels-up-to', 'remote-mta-password',
-               'target'}
+               'target', 'tls', 'tracking-retention'}
 
 
 def recommended_attributes():

@@ -25,6 +25,7 @@ ALL, FEW, RING = (f'{HERE.base}/cn=Distribution Lists/cn={name}' for name in ('a
 USERS = ['ann', 'bob', 'cy', 'di', 'ed', 'Flo Ray']
 ANN, BOB, CY, NEW = map(HERE.mailbox, ('ann', 'bob', 'cy', 'new'))
 FOR_USERS = f'{HERE.server}/cn=Users'
+IF_FULL = {'deputy-when': ['full']}
 FILES = {'certificate': '/none/mta.pem', 'trust-anchors': '/none/ca.pem'}
 
 
@@ -84,7 +85,7 @@ BREAKING = [
     ('foreign-domain', {NEW: at('S=Ola; O=Test; P=LODNON; A= ; C=GB')}, 'did you mean P=LONDON; A= ; C=GB'),
     ('foreign-domain', {NEW: at('S=Ola; P=LONDON; A= ; C=UK')}, 'did you mean'),
     ('foreign-domain', {NEW: at('S=Ola; P=WERK; A= ; C=DE')}, 'P=WERK; A= ; C=DE, but our domain is'),
-    ('route-lost', {TO_PARIS: None}, 'C=FR; A= ; P=PARIS: was to paris, now bounced'),
+    ('route-lost security-lowered', {TO_PARIS: None}, 'C=FR; A= ; P=PARIS: was to paris, now bounced'),
     ('route-lost', {TO_HUB: {'address-spaces': ['C=GB', 'X121=23*']}}, r'DDA:RFC-822=\*'),
     ('security-lowered identity-changed', {TO_PARIS: {'tls': 'off'}}, 'will be sent unencrypted'),
     ('security-lowered', {TO_PARIS: {'tls': 'outgoing'}}, 'no longer required'),
@@ -113,17 +114,23 @@ BREAKING = [
     ('mailbox-cut', {ANN: {'retention': 30}}, 'older than 30 days'),
     ('quota-lowered', {HERE.server: {'default-size-quota': 2}}, 'will be limited to 2 MiB'),
     ('archive-cut', {HERE.server: {'archive-retention': 3}}, 'from 30 to 3 days'),
-    ('members-lost', {ALL: {'members': []}}, 'had 6 members'),
+    ('records-cut', {HERE.server: {'tracking-retention': 3}}, 'older tracking records will be'),
+    ('mail-stopped', {TO_HUB: {'reject-from': ['*']}}, 'matches every sender'),
+    ('records-cut', {HERE.server: {'event-retention': 3}}, 'older events will be'),
+    ('security-lowered', {TO_PARIS: None, TO_PARIS + ' 2': connector(HERE, PARIS)}, 'without TLS'),
+    ('mail-stopped', {ANN: at(f'S=Smith; {OURS}')}, 'no longer belongs to a recipient'),
+    ('mail-stopped', {ALL: {'members': []}}, 'mail for all will'),
     ('members-lost', {ALL: {'members': ['ann']}}, 'will lose 5 of its 6'),
     ('members-lost', {FEW: {'members': ['bob']}}, 'will lose 2 of its 2'),
-    ('members-lost', {FEW: {'members': ['ring']}, RING: {**at(HERE.user('ring')), 'members': ['few']}},
-     'contain each other, so nobody will receive its mail'),
-    ('leads-nowhere', {ANN: {'deputy': 'ring'}, RING: {**at(HERE.user('ring')), 'members': ['ring']}},
+    ('mail-stopped', {FEW: {'members': ['ring']}, RING: {**at(HERE.user('ring')), 'members': ['few']}},
+     'mail for few will'),
+    ('leads-nowhere', {ANN: {'deputy': 'ring', **IF_FULL},
+                       RING: {**at(HERE.user('ring')), 'members': ['ring']}},
      'that list has no recipients'),
     ('route-lost', {TO_HUB: {'address-spaces': ['C=GB', 'DDA:RFC-822=*']}}, r'X121=23\*'),
     ('wildcard', {NEW: at(f'S=*; {OURS}')}, 'not a wildcard.*add rule Catch-all'),
     ('partners-blocked', {ALL: {'members': [*USERS, f'S=Dupont; {THEIRS}']}}, 'accept-from.*to paris'),
-    ('rule-condition', rejecting('to:*'), 'all mail will bounce'),
+    ('mail-stopped', rejecting('to:*'), 'will bounce.*other recipients'),
     ('rule-condition', rejecting('size:5M'), 'exactly this size'),
     ('rule-condition', rejecting('from:a@example.org from:b@example.org'), 'must both match'),
     ('look-alike', {NEW: at(f'S=O\u2019Neil; {OURS}')}, r"U\+2019.*did you mean 'S=O'Neil;"),
@@ -132,20 +139,24 @@ BREAKING = [
     ('look-alike', {HERE.mailbox('j\u043ee'): at(f'S=joe; {OURS}')}, "name contains a Cyrillic.*'joe'"),
     ('look-alike', {ANN: {'deputy': f'S=D\u2019Arc; {BRANCH}'}}, "deputy: .*D'Arc"),
     ('leads-nowhere', {ALL: {'members': [*USERS, f'S=anne; {OURS}']}}, 'member S=anne.*no local mailbox'),
-    ('leads-nowhere', {ANN: {'deputy': 'S=x; P=WERK; A= ; C=DE'}}, 'deputy S=x.*no connector'),
-    ('leads-nowhere', {ANN: {'deputy': 'gone'}}, 'disabled'),
-    ('leads-nowhere', {CY: at(f'S=Cyril; {OURS}')}, 'list few: its member S=cy.*address is removed from cy'),
+    ('leads-nowhere', {ANN: {'deputy': 'S=x; P=WERK; A= ; C=DE', **IF_FULL}},
+     'deputy S=x.*no connector'),
+    ('leads-nowhere', {ANN: {'deputy': 'gone', **IF_FULL}}, 'disabled'),
+    ('mail-stopped', {ANN: {'deputy': 'gone'}}, 'passed on to gone: the mailbox is disabled'),
+    ('mail-stopped leads-nowhere', {CY: at(f'S=Cyril; {OURS}')}, 'mail for S=cy'),
     ('leads-nowhere', {f'{HERE.base}/cn=Contacts/cn=x': {'target': 'S=x; P=WERK; A= ; C=DE'}}, 'target'),
-    ('deputy-circle', {ANN: {'deputy': 'bob'}}, 'its forwarding recipient bob forwards mail back'),
-    ('deputy-circle', {ANN: {'deputy': 'cy'}, CY: {'deputy': f'S=bob; {OURS}'}}, 'back'),
-    ('deputy-circle', {ANN: {'deputy': 'x'}, f'{HERE.base}/cn=Contacts/cn=x': {'target': f'S=ann; {OURS}'}},
-     'its forwarding recipient x forwards'),
+    ('mail-stopped', {ANN: {'deputy': 'bob'}}, 'planned absence, mail for ann.*loop'),
+    ('mail-stopped mail-stopped', {ANN: {'deputy': 'cy'}, CY: {'deputy': f'S=bob; {OURS}'}}, 'loop'),
+    ('mail-stopped', {ANN: {'deputy': 'x'}, f'{HERE.base}/cn=Contacts/cn=x': {'target': f'S=ann; {OURS}'}},
+     'loop'),
+    ('mail-stopped', {NEW: {**at(HERE.user('new')), 'deputy': 'x'},
+                      f'{HERE.base}/cn=Contacts/cn=x': {'target': HERE.user('new')}}, 'loop'),
 ]
 
 ORDINARY = [
     rejecting('to:* size>1M size<5M from:S=a from:C=GB'),
-    {TO_HUB: {'accept-from': ['ann', 'C=GB', OURS, 'O=Other; P=LONDON; A= ; C=GB'],
-              'reject-from': [THEIRS, '*']}},
+    {TO_HUB: {'accept-from': ['ann', 'C=GB', OURS, 'O=Other; P=LONDON; A= ; C=GB', '*'],
+              'reject-from': [THEIRS]}},
     {HERE.server: {'mta-password': 'new'}, TO_HUB: {'local-mta-password': HERE.password}},
     {HERE.server: {'message-size-limit': '10M', 'access-password': 'new', 'gdi': HERE.space}},
     {ANN: {'access': 'submit', 'receipts': 'on-reading'}},
@@ -156,7 +167,7 @@ ORDINARY = [
     {NEW: at(f'S=O\u2019Neil; {OURS}', f"S=O'Neil; {OURS}")},
     {NEW: at(f'S=Ola; {THEIRS}'), HERE.server: {'share-address-space': True}},
     {f'{HERE.base}/cn=Contacts/cn=ola': {'target': f'S=Ola; {THEIRS}'}},
-    {ANN: at(f'S=Smith; {OURS}')},
+    {ANN: at(f'S=Smith; {OURS}', HERE.user('ann'))},
     {HERE.mailbox('gone'): None},
     {ALL: {'members': USERS[2:]}},
     {ALL: {'members': [f'S={user}; {OURS}' for user in USERS]}},
@@ -166,10 +177,10 @@ ORDINARY = [
     {ANN: {'deputy': 'bob', 'away-from': '2090-02-01'}},
     {ANN: {'deputy': 'bob', 'deputy-when': ['full']}},
     {ANN: {'deputy': 'bob', 'deliver-to-both': True}},
-    {TO_PARIS: None, TO_PARIS + ' 2': connector(HERE, PARIS)},
+    {TO_PARIS: None, TO_PARIS + ' 2': connector(HERE, PARIS, tls='required')},
     {TO_PARIS: {'address-spaces': ['C=FR']}},
     {TO_PARIS: {'enabled': False, 'remote-mta-password': None}},
-    {TO_HUB: {'address-spaces': ['*'], 'accept-from': ['ann'], 'tls': 'outgoing',
+    {TO_HUB: {'address-spaces': ['*'], 'reject-from': ['ann'], 'tls': 'outgoing',
               'remote-mta-password': 'another'}},
     {NEW: {'addresses': [HERE.user('new')], 'retention': 30}},
     {HERE.server: {'archive-retention': 90, 'mta-name': 'LONDON'}},
@@ -186,6 +197,30 @@ def test_each_warning_is_told_once(unchanged):
 def test_ordinary_changes_are_silent(unchanged):
     for objects in ORDINARY:
         assert impact_of(unchanged, objects) == [], objects
+
+
+def test_a_backup_route_without_tls_for_a_partner_with_tls(world):
+    made = site(HERE, [(PARIS, {'tls': 'required'}), HUB], stack={'tls': 'optional', **FILES})
+    mta = world.mta(here := Place('london'), made)
+    made['objects'][HERE.stack].update({'local-addresses': [here.address], 'port': here.port})
+
+    def lowered(*words):
+        harms = mta.ctl(*words).get('harms', [])
+        return [harm['text'] for harm in harms if harm['kind'] == 'security-lowered']
+
+    mta.start()
+    backup = 'set', 'to hub', f'address-spaces+={{space: "{PARIS.space}", cost: 50}}'
+    assert lowered(*backup, 'tls=outgoing', '--dry-run') == []
+    assert lowered('set', 'to hub', 'address-spaces+=*') == []
+    [warning] = lowered(*backup)
+    assert 'to paris, but may be sent without TLS on the connector to hub' in warning
+    for unrelated in (('to hub', 'message-size-limit=9000'), ('to paris', 'enabled=false'),
+                      ('to paris', 'enabled=')):
+        assert lowered('set', *unrelated) == []
+    assert lowered('rename', 'to hub', 'Hub') == []
+    mta.ctl('set', 'to paris', 'tls=off')
+    assert lowered('set', 'to paris', 'tls=outgoing') == []
+    assert len(lowered('set', 'to paris', 'tls=required')) == 1
 
 
 def test_many_of_a_kind_are_folded(unchanged):
@@ -212,7 +247,7 @@ def test_the_examples_are_silent(world):
         assert 'harms' not in answer, path
 
 
-@pytest.mark.parametrize('condition', ['if_no_impact', 'if_harmless'])
+@pytest.mark.parametrize('condition', ['if_no_impact', 'if_harmless', 'if_no_warning'])
 def test_a_change_with_an_impact_is_withheld_on_request(unchanged, condition):
     answer = Api(unchanged).post('/v1/apply', {'objects': {NEW: at(f'S=Ola; {THEIRS}')}}, **{condition: 1})
     assert answer['withheld'] and unchanged.run('show', NEW)[0] == 1
@@ -315,6 +350,14 @@ def test_a_file_that_undoes_later_changes(mta):
     assert undone({ANN: {**file[ANN], 'quota': 100}, NEW: None}) == {}
     assert undone({FEW: {**file[FEW], 'members': [*file[FEW]['members'], 'di']}}) == {}
     assert 'removes this object' in undone(file, replace=1)[NEW]
+
+    mta.ctl('set', 'di', f'addresses+=S=Diana; {OURS}')
+    mta.ctl('set', TO_HUB, 'remote-hosts=192.0.2.1')
+    fresh = mta.ctl('export')['objects']
+    fresh[NEW]['addresses'] = [f'S=newer; {OURS}']
+    fresh[HERE.mailbox('di')]['addresses'][1] = f'S=Diane; {OURS}'
+    fresh[TO_HUB]['remote-hosts'] = ['192.0.2.2']
+    assert undone(fresh) == {}
 
 
 class Terminal:

@@ -65,7 +65,8 @@ def test_people_come_change_and_go(world, slapd):
     mta.wait_messages('cy', 1)
     assert 'corp:' not in mta.run('export', '--format', 'csv')[1]
 
-    assert 'harms' not in mta.ctl('set', 'di', 'quota=5', 'enabled=false')
+    assert [harm['kind'] for harm in mta.ctl('set', 'di', 'quota=5', 'enabled=false')['harms']] == [
+        'mail-stopped']
     harm = mta.ctl('set', 'di', 'display-name=Mine')['harms'][0]
     assert harm['kind'] == 'copy-changed' and 'the attribute display-name is synchronized' in harm['text']
     slapd.tool('ldapmodrdn', '-r', 'uid=di,o=example', 'uid=diana')

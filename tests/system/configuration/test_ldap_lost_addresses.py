@@ -85,7 +85,7 @@ def test_an_import_warns_about_lost_addresses(world, tmp_path):
         sheet = 'name,address\n' + ''.join(f'u{n},"{at(f"{prefix}{n}")}"\n' for n in MANY)
         return [w['kind'] for w in mta.ctl('import', write(tmp_path / 'people.csv', sheet)).get('harms', [])]
 
-    assert (warnings('u'), warnings('U'), warnings('new')) == ([], [], ['many-go'])
+    assert (warnings('u'), warnings('U'), warnings('new')[:2]) == ([], [], ['many-go', 'mail-stopped'])
 
 
 def without_sources(mta):

@@ -93,6 +93,40 @@ def test_a_member_that_partners_cannot_reach_is_added_with_a_warning(world, slap
     assert not london.ctl('sync', site.file).get('warnings')
 
 
+def test_joiners_and_leavers_need_no_confirmation(world, slapd, tmp_path):
+    london, _ = world.pair()
+    london.ctl('add', 'gateway', 'example.com', '--directory', tmp_path)
+    site = Site(london, slapd, ALIASES)
+    slapd.add(elsewhere('far', at('far')), elsewhere('gone', at('gone')))
+    slapd.add(*(person(name, mail=f'{name}@example.com') for name in ('stays', 'leaver', 'alone')),
+              group('staff', 'uid=stays', 'uid=leaver'), group('desk', 'uid=alone'))
+    assert site.sync()['withheld'] == []
+
+    slapd.delete('uid=leaver', 'uid=gone')
+    slapd.add(person('joiner', mail='joiner@example.com'))
+    slapd.set('cn=staff', 'member', 'uid=stays,o=example', 'uid=joiner,o=example')
+    answer = london.ctl('sync', site.file)
+    assert answer['warnings'] == answer['sheet']['withheld'] == []
+    assert site['leaver']['enabled'] is False and sorted(site['staff']['members']) == ['joiner', 'stays']
+
+    # A leaver loses access even if other addresses then lose their mail. The sync says so.
+    london.ctl('set', 'ann', 'deputy=alone')
+    slapd.delete('uid=alone')
+    answer = london.ctl('sync', site.file)
+    [warning] = answer['warnings']
+    assert warning.startswith('mailbox alone: mail for') and '1 other recipient' in warning
+    assert site['alone']['enabled'] is False and answer['sheet']['withheld'] == []
+    assert 'corp' not in site.attention()
+
+
+def test_an_alias_that_takes_the_mail_of_a_local_mailbox_is_withheld(world, slapd, tmp_path):
+    site = Site(mta := world.single(), slapd, ALIASES)
+    mta.ctl('add', 'gateway', 'example.com', '--directory', tmp_path)
+    slapd.add(elsewhere('far', at('far')), person('cy'), person('di', mail='ann@example.com'))
+    [withheld] = site.sync()['withheld']
+    assert 'mail for ann@example.com will go to the mailbox di' in withheld and site['cy']
+
+
 def test_very_many_warnings_do_not_hold_up_a_leaver_or_a_joiner(world, slapd):
     site = Site(world.single(), slapd)
     slapd.add(person('leaver'), person('stays'))
@@ -156,7 +190,7 @@ def test_a_default_route_does_not_take_the_mail_of_an_alias_unnoticed(world, sla
     assert warnings('set', provider, 'address-spaces+=*') == [('route-moved', [provider])]
     assert warnings('add', 'mailbox', 'anchor', f'addresses=S=anchor; {east}') == []
     anchor = london.place.mailbox('anchor')
-    assert warnings('delete', anchor, '--dry-run') == [('route-moved', [anchor])]
+    assert warnings('delete', anchor, '--dry-run') == [('route-moved', [anchor]), ('mail-stopped', [anchor])]
 
     slapd.add(elsewhere('west', f'S=west; {west}'))
     assert subjects(site.sync()) == ['alias west@example.org']
@@ -196,7 +230,7 @@ def test_a_list_returns_with_its_restriction(world, slapd, tmp_path):
     assert site['staff']['enabled'] is False and not site['plain'] and not site['inner']
     assert 'is a disabled list' in mta.run('people', 'staff')[1]
     [warning] = mta.ctl('set', 'ann', 'deputy=staff', '--dry-run')['harms']
-    assert warning['text'].endswith('that list is disabled')
+    assert warning['text'].endswith('the list is disabled')
     mta.send(at('bob'), [at('staff')])
     mta.wait_reports('bob', 1)
     assert 'harms' not in mta.ctl('leave', 'staff', '--dry-run')
@@ -204,7 +238,7 @@ def test_a_list_returns_with_its_restriction(world, slapd, tmp_path):
     find('x400', 'elsewhere')
     assert mta.ctl('export')['objects'] == before
     [warning] = mta.ctl('set', 'ann', 'deputy=staff', '--dry-run')['harms']
-    assert warning['kind'] == 'partners-blocked' and 'not in accept-from' in warning['text']
+    assert warning['kind'] == 'mail-stopped' and 'not in accept-from' in warning['text']
     mta.send(at('ann'), [at('staff')], 'refused')
     mta.wait_reports('ann', 1)
     mta.send(at('bob'), [at('staff')], 'accepted')

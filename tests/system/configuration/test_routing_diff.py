@@ -104,9 +104,9 @@ CHANGES = {
     'a mailbox at a partner': ({}, {NEW: {'addresses': [f'S=new; {THEIRS}']}}, 'addresses-claimed',
                                [f'other addresses in {THEIRS}: was to paris, now bounced',
                                 f'S=new; {THEIRS}: was to paris, now mailbox new']),
-    'a leaver': ({}, {HERE.mailbox('bob'): None}, None,
+    'a leaver': ({}, {HERE.mailbox('bob'): None}, 'mail-stopped',
                  [f'{HERE.user("bob")}: was mailbox bob, now bounced']),
-    'a restriction': ({}, ONLY_ANN, None,
+    'a restriction': ({}, ONLY_ANN, 'mail-stopped',
                       [f'{PARIS.space} from senders that are not in accept-from: was to paris, now bounced']),
     'the same beside a provider': (
         {**PROVIDER, **FALLBACK}, {TO_PARIS: {'reject-from': ['bob']}}, 'restriction-bypassed',
@@ -130,7 +130,7 @@ def test_the_lines_and_the_warning_of_a_change(mta, name):
     answer = plan(mta, start, change)
     assert lines(answer) == [f'Mail for {line}' for line in expected]
     assert kinds(answer) == ([kind] if kind else [])
-    if kind:
+    if kind and kind != 'mail-stopped':  # That warning does not come from a line.
         assert answer['routing']['changes'][0]['warning'] == kind
         assert answer['harms'][0]['causes'] == [answer['harms'][0]['object']] == list(change)
 

@@ -63,7 +63,8 @@ def dry_run(mta, command):
     ('set G2 address-spaces=*', [], ['all other addresses (*), such as ABNXXXXX: was bounced, now G2']),
     (f'set G2 "address-spaces=OU1=AAAB; O=AA-REGION; {AA}"', ['route-moved'],
      [f'OU1=AAAB; O=AA-REGION; {AA}, such as AAABXXXX: was G1, now G2']),
-    ('set G1 address-spaces= aftn-routes+=AA', ['route-lost'], [f'{CLERK}: was G1, now bounced']),
+    ('set G1 address-spaces= aftn-routes+=AA', ['route-lost', 'mail-stopped'],
+     [f'{CLERK}: was G1, now bounced']),
     ('set G2 "address-spaces=P=BISTRO; A= ; C=FR"', [], ['P=BISTRO; A= ; C=FR: was bounced, now G2']),
 ])
 def test_the_lines_are_about_addresses_that_can_occur(centre, command, warnings, expected):

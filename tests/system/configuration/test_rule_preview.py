@@ -39,7 +39,7 @@ def mta(world):
 
 
 def texts_of(answer):
-    return '\n'.join(answer['warnings'] + [advisory['text'] for advisory in answer.get('advisories', [])])
+    return '\n'.join(answer['warnings'])
 
 
 def dry_run(mta, condition, action='reject', **more):
@@ -79,16 +79,17 @@ def test_whose_mail_is_affected(unchanged):
     (f'to:"S=bob; {OURS}"', 'also selects di'),
     ('to:*@* -to:*@example.org', 'also selects local users such as ann'),
     ('from:team', 'from-member-of:"team"'), ('-from:team recipient:remote', 'from-member-of'),
-    ('size>10', 'nearly all mail will bounce.*write 10M'), ('size<5M', 'nearly all'),
-    ('recipient:local', 'nearly all mail for local'), ('-from:bob', 'nearly all'),
-    ('content-type:22', 'nearly all'), ('connector:*', 'nearly all mail from outside'),
+    ('size>10', 'mail for ann will bounce.*write 10M'), ('size<5M', 'mail for ann will bounce'),
+    ('recipient:local', 'mail for ann will bounce'), ('-from:bob', 'from a local sender'),
+    ('content-type:22', 'mail for ann will bounce'), ('connector:*', 'on the connector Paris will bounce'),
     ('content-type:1..2', 'never match'), ('content-type:35 -content-type:EDI', 'never match'),
     ('size>5M size<1M', 'never match'), ('priority:urgent priority:normal', 'never match'),
     ('to:ann recipient:remote', 'never match'), ('mailbox:ann connector:Paris', 'never match'),
     ('from:*@a.example from:*@b.example', 'both match'), ('-to:*', 'never match'),
     ('connector:Rome*', 'no connector'), ('mailbox:x*', 'no mailbox'), ('to:EDI*', 'AFTN'),
-    ('connector:Paris -to:team', 'team is allowed, but.*passed on to ann'),
-    ('connector:Paris -to:cy', 'cy is allowed, but.*passed on to bob')])
+    ('connector:Paris -to:team', 'for team .*passed on to ann.*Exempt'),
+    ('connector:Paris -to:team,ann', 'team is allowed, but.*passed on to bob'),
+    ('connector:Paris -to:cy', 'for cy .*passed on to bob.*Exempt')])
 def test_unintended_effects(unchanged, condition, warning):
     assert re.search(warning, dry_run(unchanged, condition)[1], re.S)
 
@@ -142,7 +143,7 @@ def test_a_redirection_and_a_forwarding_form_a_loop(mta):
     assert dry_run(mta, 'to:bob', 'copy', target='cy')[1] == ''
     assert dry_run(mta, 'to:bob', 'redirect', target='team')[1] == ''
     assert mta.ctl('add', 'rule', 'Loop', 'to:bob', '--redirect', 'ann')['warnings'] == []
-    assert 'the rule Loop redirects it to ann' in warnings(mta, 'set', 'ann', 'deputy=bob')
+    assert re.search('for bob will bounce.*the rule Loop', warnings(mta, 'set', 'ann', 'deputy=bob'))
     assert warnings(mta, 'set', 'ann', 'deputy=bob', 'deliver-to-both=true') == ''
 
 
@@ -176,7 +177,7 @@ def test_large_sites_are_sampled(mta):
     Api(mta).post('/v1/apply', {'objects': objects})
     preview, warning = dry_run(mta, 'to:user123,S=user4*')
     assert preview['recipients'].startswith('10 of 51 sampled mailboxes')
-    assert re.fullmatch('rule new: mail for user406 will bounce.*8 other recipients are affected', warning)
+    assert re.fullmatch('rule new: mail for user406 will bounce.*19 other recipients are affected', warning)
     assert preview['remarks'] == ['Only a sample of the 500 mailboxes was tested']
     Api(mta).call('PATCH', f'/v1/objects{mta.place.base}/cn=Distribution Lists/cn=team', {'members': names})
     forecast = mta.ctl('route', 'team')['forecast']
@@ -195,7 +196,7 @@ def test_targets_that_partners_cannot_reach(mta):
     to_internet = [*ways_to(OUTSIDE), ('set', 'Luc', f'target={OUTSIDE}'),
                    ('add', 'contact', 'Erin', OUTSIDE, f'addresses=S=erin; {OURS}')]
     for words in to_internet:
-        assert re.search(f'Paris will not reach {OUTSIDE}.*local-domains', warnings(mta, *words)), words
+        assert re.search(f'Paris will .* {OUTSIDE}.*local-domains', warnings(mta, *words)), words
     for words in ways_to('di'):
         assert 'accept-from or reject-from of the mailbox di' in warnings(mta, *words), words
     for words in [('set', 'di', f'deputy={OUTSIDE}'), ('add', 'rule', 'r', 'mailbox:ann', '--copy', OUTSIDE),
@@ -216,7 +217,7 @@ def test_the_sender_behind_a_connector_is_one_of_its_originators(mta, originator
     preview, warning = dry_run(mta, 'connector:Paris')
     assert preview['examples'] and warning == ''
     mta.ctl('set', 'cy', 'accept-from=ann')
-    assert 'arrives on the connector Paris will not reach' in warnings(mta, 'set', 'ann', 'deputy=cy')
+    assert 'arrives on the connector Paris will not reach' in warnings(mta, 'member', 'add', 'team', 'cy')
     mta.ctl('add', 'rule', 'Only', 'connector:Paris -to:ann', '--reject')
     assert 'the rule Only rejects it' in warnings(mta, 'set', 'ann', 'deputy=bob')
 

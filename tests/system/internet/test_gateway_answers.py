@@ -130,7 +130,7 @@ def test_the_advice_on_a_new_domain_works_as_typed(x):
     said, keep_old_addresses = follow_advice(x, *move_users)
     assert 'x400gw-postfix' in said and 'will be refused' in said
     answer = x.mta.ctl(*keep_old_addresses)
-    assert answer['warnings'] == [] and 'advisories' not in answer
+    assert answer['warnings'] == []
     assert x.mta.ctl('people', 'ann')['internet-address'] == f'ann@{new}'
     for domain in DOMAIN, new:
         assert route(x, f'ann@{domain}', '--from', SENDER)['mailbox'].endswith('=ann')
@@ -139,7 +139,7 @@ def test_the_advice_on_a_new_domain_works_as_typed(x):
 def test_mail_for_a_deleted_alias_in_a_local_domain_goes_to_the_mail_server(x):
     x.mta.ctl('set', gateway_dn(x.here), 'local-domains=example.com')
     x.mta.ctl('add', 'alias', 'ann@example.com', 'ann')
-    [warning] = x.mta.ctl('delete', 'ann@example.com')['advisories']
+    [warning] = x.mta.ctl('delete', 'ann@example.com')['harms']
     assert 'will go to the Internet mail server' in warning['text']
     assert route(x, 'ann@example.com')['chosen'].endswith('=to gate')
 

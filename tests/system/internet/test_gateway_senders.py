@@ -34,9 +34,7 @@ def mta_with_an_existing_gateway(world):
 
 
 def warnings_of(mta, *command):
-    answer = mta.ctl(*command, '--dry-run')
-    assert 'harms' not in answer  # Scripts with --if-no-impact keep working.
-    return [warning['kind'] for warning in answer.get('advisories', [])]
+    return [warning['kind'] for warning in mta.ctl(*command, '--dry-run').get('harms', [])]
 
 
 @pytest.mark.parametrize('former', [{}, {'rewrite-senders': False}], ids=['unset', 'off'])
@@ -72,6 +70,7 @@ def test_a_sending_alias_in_another_domain_warns(mta):
         assert warnings_of(mta, 'add', 'alias', *harmless) == [], harmless
     mta.ctl('add', 'alias', 'ann@acme.example', 'ann')
     assert warnings_of(mta, 'set', 'ann@acme.example', 'note=known') == []
+    assert warnings_of(mta, 'add', 'alias', 'bob@acme.example', 'bob') == []
 
 
 def test_a_new_gateway_rewrites_and_rules_still_know_the_quoted_address(world, tmp_path):

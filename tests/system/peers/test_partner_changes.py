@@ -156,6 +156,15 @@ def test_the_play(desk):
     for option, changed in ('--check', 1), ('-vvv', 1), ('', 0):
         said = desk.shell(f'{run} {option}')
         assert f'changed={changed}' in said and 'n3wword' not in said
+    here = desk.london.place
+    ordinary = f'{template.read_text()}  {here.mailbox("eva")}: {{addresses: ["{here.user("eva")}"]}}\n'
+    template.write_text(ordinary)
+    assert 'changed=1' in desk.shell(run)
+    template.write_text(f'{ordinary}  {here.base}/cn=Configuration/cn=Rules/cn=All: '
+                        '{condition: "to:*", action: redirect, target: eva}\n')
+    assert 'mail for ann will be redirected to eva' in desk.shell(run, 2)
+    assert desk.london.run('show', 'All')[0] == 1
+    template.write_text(ordinary)
     edit('remote-mta-password: .*', 'remote-mta-password: null')
     for option in '--check', '':
         assert 'clients can connect without a password' in desk.shell(f'{run} {option}', 2)

@@ -99,6 +99,7 @@ test('the review of a rule begins with the mail that it diverts', async (world) 
   await ada.sees(
     ada.role('dialog').filter({ hasText: /mail for ann will be redirected to bob.*What the rule/ }),
   );
+  await ada.sees('This change will cause problems.');
   await ada.check('diverted mail');
   await ada.resize({ width: 390, height: 660 });
   await ada.check('diverted mail on a phone');

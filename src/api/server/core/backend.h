@@ -114,7 +114,6 @@ struct admin_change {
     struct conf_diff *diff;
     bool dry_run;
     bool if_no_impact;          /* The backend is to withhold the change if it has an impact. */
-    bool if_no_warning;         /* The same, but advisory warnings count too. */
     bool is_leave;              /* It removes a person who has left. */
     bool is_withheld;           /* It was meant in earnest, and has been made a dry run. */
     bool is_file;               /* A site file has made it, and not an edit of what was there. */

@@ -286,7 +286,6 @@ static struct proposal *propose(struct request *request, change_fn *fn)
                    .if_no_impact = request_flag(request, "if-no-impact") ||
                                    request_flag(request, "if-harmless") ||
                                    request_flag(request, "if-no-warning"),
-                   .if_no_warning = request_flag(request, "if-no-warning"),
                    .user = request->reply.user,
                    .comment = comment && *comment ? comment : NULL,
                    .time_ms = admin_wall_ms(admin)},

@@ -7,7 +7,7 @@
 /* The parameters of every route that changes the configuration. */
 #define CHANGE_PARAMS DRY_RUN, REVISION_COMMENT, \
     {"if-no-impact", "boolean", "if the change has harms, perform only a dry run"}, \
-    {"if-no-warning", "boolean", "if the change has harms or advisories, perform only a dry run"}, \
+    {"if-no-warning", "boolean", "a synonym of if-no-impact"}, \
     {"if-harmless", "boolean", "the former name of if-no-impact"}, \
     {"if-revision", "integer", "apply the change only if this is the current revision", 1}
 

@@ -224,18 +224,13 @@ declare namespace Api {
     'left-behind'?: string[];
     /** The impact warnings. Absent if there are none. */
     harms?: Harm[];
-    /**
-     * The impact warnings that if-no-impact ignores. Their texts are not repeated in
-     * `warnings`. Absent if there are none.
-     */
-    advisories?: Harm[];
     /** The routing changes. Absent if routing is unaffected. */
     routing?: RoutingDiff;
     /** What the added or changed mail rules do, for up to 100 rules. */
     'rule-previews'?: RulePreview[];
     /**
-     * True if the change was not applied because of if-no-impact, if-no-warning or if-revision. The
-     * other fields are the same as for a dry run.
+     * True if the change was not applied because of if-no-impact or if-revision. The other fields
+     * are the same as for a dry run.
      */
     withheld?: boolean;
     /**

@@ -9,7 +9,6 @@
 #include "prog/x400ctl/config/config.h"
 
 #include <assert.h>
-#include <unistd.h>
 
 /* Limits the objects listed before the confirmation prompt, so that they fit on the screen. */
 enum { REVIEWED_OBJECTS = 20 };
@@ -66,20 +65,6 @@ static bool is_careless(const struct args *args, const struct upload *upload)
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-/* A script that is started at a terminal inherits it, and must not stop at an advisory. A shell
- * gives a typed command its own process group, whereas a script's commands join the script's. */
-static bool is_typed_command(void)
-{
-    return getpgrp() == getpid();
-}
-
-bool needs_confirmation(const json_t *answer)
-{
-    if (json_object_get(answer, "harms"))
-        return true;
-    return json_object_get(answer, "advisories") && is_typed_command();
-}
-
 /* Shows a withheld change and asks whether to apply it. Returns the exit status. */
 static int confirm_withheld(const struct ctl *ctl, const json_t *withheld)
 {
@@ -112,7 +97,6 @@ static void drop_accepted(json_t *answer, const json_t *withheld)
     }
     json_object_set_new(answer, "warnings", rest);
     json_object_del(answer, "harms");
-    json_object_del(answer, "advisories");
     json_object_del(answer, "rule-previews");
     json_object_del(answer, "not-reverted");
     json_decref(accepted);
@@ -142,10 +126,8 @@ static bool send_and_ask(struct request *r)
     json_t *withheld = NULL;
 
     if (may_change_retention(r))
-        confirm_retention(r);
-    request_add(r, "if-harmless", "1"); /* Release 0.3.0 does not support if-no-impact. */
-    if (is_typed_command())
-        request_add(r, "if-no-warning", "1");
+        show_retention_losses(r);
+    request_add(r, "if-no-impact", "1");
     while (send_once(r) && x4_json_flag(r->json, "withheld")) {
         if (withheld)
             printf("The configuration has changed in the meantime. Your change would now be:\n");
@@ -162,7 +144,7 @@ static bool send_and_ask(struct request *r)
 /* Implements --if-no-impact. A dry run with an impact fails too, as the real run would. */
 static void send_unless_risky(struct request *r)
 {
-    request_add(r, "if-harmless", "1");
+    request_add(r, "if-no-impact", "1");
     if (!send_once(r) || !json_object_get(r->json, "harms"))
         return;
     JSON_FOR(warning, json_object_get(r->json, "harms"))

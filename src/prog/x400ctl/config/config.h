@@ -80,13 +80,10 @@ void show_list_difference(const json_t *change, const char *indent);
 /* Prints the warnings of a change, anything that could not be reverted, and the effect on queued
  * messages. */
 show_fn show_consequences;
-/* Returns true if request_change() will ask about the warnings of this dry run at a terminal. */
-bool needs_confirmation(const json_t *answer);
 /* Like request_change(), with a CSV file as the body. */
 bool send_sheet(struct request *r, struct slice sheet);
 
 /* ---- retention.c ----------------------------------------------------------------------------- */
 
-/* Shows how much a change would delete by reducing retention periods, and asks for confirmation.
- * If the user declines, the request fails. */
-void confirm_retention(struct request *change);
+/* Shows how much a change would delete by reducing retention periods. */
+void show_retention_losses(struct request *change);

@@ -219,15 +219,8 @@ static void show_warning(const char *text)
 /* "warnings" begins with the texts of the harms, and ends with mere information. */
 static void show_warnings(const json_t *json)
 {
-    const json_t *warnings = json_object_get(json, "warnings");
-    const size_t harms = json_array_size(json_object_get(json, "harms"));
-
-    JSON_FOR(harm, json_object_get(json, "harms"))
-        show_warning(x4_json_text_or(harm, "text", ""));
-    JSON_FOR(advisory, json_object_get(json, "advisories"))
-        show_warning(x4_json_text_or(advisory, "text", ""));
-    for (size_t i = harms; i < json_array_size(warnings); i++)
-        show_warning(json_string_value(json_array_get(warnings, i)));
+    JSON_FOR(warning, json_object_get(json, "warnings"))
+        show_warning(json_string_value(warning));
 }
 
 static void show_changed_route(const json_t *route)

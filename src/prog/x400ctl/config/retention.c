@@ -49,9 +49,8 @@ static int count_row(struct ctl *ctl, json_t *row, void *count)
     return EXIT_DONE;
 }
 
-/* Prints the number of rows that would expire, and adds it to *total. Returns the exit status. */
-static int show_expiring(struct ctl *ctl, const struct retention *kind, const json_t *change,
-                         size_t *total)
+/* Prints the number of rows that would expire. Returns the exit status. */
+static int show_expiring(struct ctl *ctl, const struct retention *kind, const json_t *change)
 {
     const char *dn = x4_json_text_or(change, "object", "");
     const struct phrase filter = phrase_of("until:-%lldd", days_of(kind, change, "to"));
@@ -69,14 +68,12 @@ static int show_expiring(struct ctl *ctl, const struct retention *kind, const js
     if (count)
         print_line(stdout, "%s: %s to be permanently deleted: %s%zu", conf_dn_leaf(dn), kind->rows,
                    count == COUNTED_MAX ? "at least " : "", count);
-    *total += count;
     return request_end(&r);
 }
 
-void confirm_retention(struct request *change)
+void show_retention_losses(struct request *change)
 {
     const size_t len = change->target.len;
-    size_t total = 0;
 
     request_add(change, "dry-run", "1");
     request_send(change);
@@ -84,10 +81,7 @@ void confirm_retention(struct request *change)
     JSON_FOR(object, json_object_get(change->json, "changes")) {
         for (size_t i = 0; i < sizeof(retentions) / sizeof(retentions[0]); i++) {
             if (change->status == EXIT_DONE && is_reduced(&retentions[i], object))
-                change->status = show_expiring(change->ctl, &retentions[i], object, &total);
+                change->status = show_expiring(change->ctl, &retentions[i], object);
         }
     }
-    /* A change with impact warnings is confirmed together with those warnings. */
-    if (change->status == EXIT_DONE && total && !needs_confirmation(change->json))
-        change->status = confirm(&change->ctl->args, "Reduce the retention period?");
 }

@@ -61,20 +61,14 @@ export function losesPassword({ changes }: Api.ChangeResult): boolean {
   );
 }
 
-/** The impact warnings, with the most serious first. */
-export function impactOf(plan?: Api.ChangeResult): Api.Harm[] {
-  return [...(plan?.harms ?? []), ...(plan?.advisories ?? [])];
-}
-
 export function Impact({ plan }: { plan: Api.ChangeResult }) {
-  const warnings = impactOf(plan);
-  if (!warnings.length) return null;
+  if (!plan.harms) return null;
   return (
     <Notice tone="bad">
       <p>
-        <b>{plan.harms ? 'This change will cause problems.' : 'Check that this is intended.'}</b>
+        <b>This change will cause problems.</b>
       </p>
-      {warnings.map(({ text }) => (
+      {plan.harms.map(({ text }) => (
         <p key={text}>
           <Text>{text.charAt(0).toUpperCase() + text.slice(1).replace(/[^?]$/u, '$&.')}</Text>
         </p>

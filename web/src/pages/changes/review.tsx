@@ -18,7 +18,6 @@ import {
 } from '../../ui';
 import {
   Impact,
-  impactOf,
   losesPassword,
   movable,
   notReverted,
@@ -60,8 +59,7 @@ interface ReviewProps {
 }
 
 function tell(done: string, result: Api.ChangeResult, undo?: () => unknown): void {
-  const advisories = (result.advisories ?? []).map(({ text }) => text);
-  const [warning, ...more] = [...notReverted(result), ...result.warnings, ...advisories];
+  const [warning, ...more] = [...notReverted(result), ...result.warnings];
   if (!warning) toast(done, { ofPage: true, undo });
   else
     toast(`${done} Warning: ${warning}${more.length ? ` (and ${more.length} more)` : ''}`, {
@@ -105,10 +103,7 @@ function useReview({ change, question = '', onRefused, onApplied, onClose }: Rev
   }, [dry.error, dry.loading]);
   async function apply(comment: string, ids: Api.Id[]) {
     // Never apply a change whose impact the user has not seen.
-    const condition =
-      plan && impactOf(plan).length
-        ? { 'if-revision': plan.revision }
-        : { 'if-no-warning': true, 'if-harmless': true }; // Older nodes know only the latter.
+    const condition = plan?.harms ? { 'if-revision': plan.revision } : { 'if-no-impact': true };
     const result = await change({ comment, ...condition }, plan?.revision).catch(
       (error: unknown) => {
         if (asApiError(error).status !== 412) throw error;
@@ -150,7 +145,7 @@ export function Review(props: ReviewProps) {
       footer={<Copy label="Copy as x400ctl" text={props.command} />}
       submit={{
         label,
-        kind: props.danger || impactOf(plan).length ? 'danger' : 'primary',
+        kind: props.danger || plan?.harms ? 'danger' : 'primary',
         need: 'configure',
         disabled: blocked || !plan || (empty && nothing),
         run: () => apply(comment, reroute ? ids : []),
