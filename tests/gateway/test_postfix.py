@@ -91,8 +91,9 @@ def test_mail_is_the_same_after_crossing_twice(planned):
             sent.add_attachment(octets, 'application', 'octet-stream', filename=name)
         office.mail(sent, to_addrs=[ANN])
         [got] = office.postfix.take('dave', 1)
-        for name in ('From', 'To', 'Cc', 'Subject', 'Message-ID', 'In-Reply-To', 'References'):
+        for name in ('To', 'Cc', 'Subject', 'Message-ID', 'In-Reply-To', 'References'):
             assert got[name].strip() == sent[name]
+        assert (got['From'].addresses[0].addr_spec, got['Reply-To']) == (ANN, sent['From'])
         assert (text_of(got), files_of(got)) == (text, FILES)
 
 

@@ -11,6 +11,7 @@
 #include "internet/mixer/notice/notice.h"
 #include "internet/mixer/notice/sent.h"
 #include "internet/mixer/rows.h"
+#include "internet/mixer/to_internet/message.h"
 
 /* "failure" is in the samples of RFC 2156, and so in other gateways. */
 #define ACTIONS "failed|failure|delivered|relayed|expanded|delayed"
@@ -93,7 +94,7 @@ int mixer_find_addressee(const struct mixer *m, const struct mixer_notice *notic
     return error;
 }
 
-static int load_envelope(struct reading *r, const char *envelope)
+static int load_envelope(struct reading *r, const char *envelope, bool is_failure)
 {
     struct mixer_findings *f = &r->findings;
     struct address_result from;
@@ -109,6 +110,10 @@ static int load_envelope(struct reading *r, const char *envelope)
     error = mixer_address_to_internet(r->m, &f->subject.apdu->message.envelope.originator.address,
                                       ADDRESS_ORIGINATOR, &from);
     would_loop = !error && from.rule == ADDRESS_BY_DDA && scan_is(from.internet, r->sender);
+    /* But forwarded mail that has come back has its forwarder's address. Its failure must retrace
+     * that path, or the author would never learn of a forwarding loop. */
+    if (is_failure && trace_count_conversions(&f->subject.apdu->message.envelope.trace) > 1)
+        would_loop = false;
     if (error || would_loop) {
         f->subject.apdu = NULL;
         return error;
@@ -238,7 +243,7 @@ static int read_recipient(struct reading *r, const struct mime_entity *group)
     int error = find_recipient(r, group, &sent);
 
     if (!error && sent.place_count > 0 && !r->envelope)
-        error = load_envelope(r, sent.envelope);
+        error = load_envelope(r, sent.envelope, action <= FAILURE);
     if (error)
         return error;
     if (sent.place_count == 0 || !r->findings.subject.apdu ||

@@ -140,8 +140,6 @@ struct draft_message {
 
 /* trace.c */
 void draft_trace(struct draft *d);
-/* Returns the number of times that a message has been converted to X.400. */
-unsigned trace_count_conversions(const struct ber_list *trace);
 void trace_add_oid(struct buf *value, struct slice oid);
 void trace_add_eits(struct buf *value, const struct mts_eits *eits);
 

@@ -24,6 +24,8 @@ int mixer_check_envelope(const struct mixer *m, const struct mts_envelope *envel
 /* Appends X400-Received fields, the newest first. The internal trace is taken from extensions. */
 int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
                     const struct ber_list *extensions, struct buf *header);
+/* Returns the number of times that a message has been converted to X.400. */
+unsigned trace_count_conversions(const struct ber_list *trace);
 
 /* Sets *is_foreign if the site cannot sign a message from this name (forwarder.c). */
 int mixer_check_foreign(const struct mixer *m, const struct mts_envelope *envelope,
