@@ -521,8 +521,8 @@ EVENT(GATEWAY_SOURCE_UNTOLD, 20514, WARNING, CONFIG,
       "the mail server does not identify trusted senders to {lmtp}, so all senders are treated as unauthenticated: run x400gw-postfix again",
       "Mail is still relayed, but nobody can send as an X.400 user. Run x400gw-postfix with all domains, and reload Postfix. Other mail servers must send XFORWARD SOURCE.")
 EVENT(GATEWAY_MYNETWORKS_TRUSTED, 20515, WARNING, CONFIG,
-      "Postfix lets every client in mynetworks send to {lmtp} as any X.400 user: run x400gw-postfix again with -t",
-      "If a relay or spam filter in mynetworks forwards mail from the Internet, anybody can send as one of your users. Run x400gw-postfix with all domains and -t NETWORK for each network to trust, or with -t none. Then reload Postfix.")
+      "Postfix identifies every client in mynetworks to {lmtp} as trusted, so all senders are treated as unauthenticated: run x400gw-postfix again",
+      "Mail is still relayed, but nobody can send as an X.400 user, because a relay in mynetworks may forward mail from the Internet. Run x400gw-postfix with all domains, and with -t NETWORK for each further network to trust. Then reload Postfix.")
 EVENT(GATEWAY_TO_INTERNET, 20520, INFO, X400,
       "{mts-id}: relayed to the Internet as {message-id} (recipients: {recipients}, {size} bytes): {reply}", "")
 EVENT(GATEWAY_RETURNED, 20521, INFO, X400,
