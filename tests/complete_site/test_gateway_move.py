@@ -121,15 +121,12 @@ def move_from_dead_host(site, old, new):
     old.shell('systemctl start x400-backup')
     archive = old.shell('cat /var/backups/x400d/site-*.tar', b'')
     check_gateways(site)  # The backup lacks this mail.
-    centres = {gateway: site.traffic[name].centre for gateway, name in site.aftn_gateways().items()}
-    first_unreceived = {gateway: centre.next_number for gateway, centre in centres.items()}
     with site.traffic.crash():
         old.power_off()
         site.traffic.send_round()
         restore_on(site, old, new, archive)
-    for gateway, centre in centres.items():
-        numbers = {'816': str(first_unreceived[gateway]), '791': str(centre.expected)}
-        commands = guide.block('backup', 'Gateways', {**numbers, '\n': f' --gateway {gateway}\n'}, number=1)
+    for gateway in site.aftn_gateways():
+        commands = guide.block('backup', 'Gateways', {'\n': f' --gateway {gateway}\n'}, number=1)
         new.wait_until(f'{commands}echo open')
     check_gateways(site)
 

@@ -52,12 +52,8 @@ def restore(site, archive):
 
 
 def open_aftn_channels(site, spare):
-    """Each centre is asked for its sequence numbers."""
-    for gateway, name in site.aftn_gateways().items():
-        centre = site.traffic[name].centre
-        next_in = int(centre.waiting[0][0][3:]) if centre.waiting else centre.next_number
-        commands = guide.block('backup', 'Gateways', number=1, changes={
-            '816': str(next_in), '791': str(centre.expected), '\n': f' --gateway {gateway}\n'})
+    for gateway in site.aftn_gateways():
+        commands = guide.block('backup', 'Gateways', {'\n': f' --gateway {gateway}\n'}, number=1)
         spare.wait_until(f'{commands}echo open')
 
 

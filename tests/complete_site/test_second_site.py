@@ -177,19 +177,9 @@ def excuse_mail_in_companions(site, copied, reported_before_copy):
             ledger.excuse(entry, [Kind.REPORT_LOST], 'Every change of status')
 
 
-def agree_on_aftn_numbers(site):
-    """Each centre is to repeat everything from the first message that x400d has not received."""
-    def has_relayed_mail_from_aftn():
-        return set(site.traffic.queued_in_mta().values()) <= {'to G1', 'to G2', 'Berne'}
-
-    wait_for(has_relayed_mail_from_aftn, 'the other queues are empty', PATIENCE, every=1)
-    site.traffic.collect()
-    missing = {entry.token for entry in site.ledger.outstanding()}
-    for gateway, centre in site.centres().items():
-        numbers = [number for number, message in centre.sent.items() if tokens_in(message.text) & missing]
-        commands = guide.block('backup', 'Gateways', number=1, changes={
-            '816': str(min(numbers, default=centre.next_number)), '791': str(centre.expected),
-            '\n': f' --gateway {gateway}\n'})
+def open_aftn_channels(site):
+    for gateway in site.aftn_gateways():
+        commands = guide.block('backup', 'Gateways', {'\n': f' --gateway {gateway}\n'}, number=1)
         site.main_host.wait_until(f'{commands}echo open')
 
 
@@ -199,7 +189,7 @@ def take_over(site):
     promoted = time.time()
     site.start_mta()
     copied = site.start_companions()
-    agree_on_aftn_numbers(site)
+    open_aftn_channels(site)
     site.traffic['folders'].left_in_folder.clear()
     review = OrderReview(site, copied, promoted)
     review.carry_out()

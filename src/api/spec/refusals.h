@@ -5,5 +5,5 @@
 #pragma once
 
 #define API_REFUSAL_IN_DOUBT "the peer may have it already, so it could arrive twice"
-#define API_REFUSAL_HELD_BY_RULE \
+#define API_REFUSAL_HELD_BY_RULE                                                                   \
     "held by a mail rule; release such mail by its number, or with the filter rule=NAME"
