@@ -137,6 +137,69 @@ static bool is_named(const struct case_ *c, int member)
     return sim_is_among(member, c->letter->entry->to, c->letter->entry->to_count);
 }
 
+static bool is_at_other_node(const void *list, int other)
+{
+    return other / 100 != *(const int *)list / 100;
+}
+
+/* The members of a list, and those of the lists in it that its own MTA expands. */
+static struct sim_reach local_reach(const struct case_ *c, int list)
+{
+    struct sim_entry letter = *c->letter->entry;
+
+    *sim_arg(&letter, "probe") = 0;
+    letter.to[0] = list;
+    letter.to_count = 1;
+    return sim_lists_reach(c->world->plan, &letter, is_at_other_node, &list);
+}
+
+/* Is it a list whose MTA can see that it reaches nobody? */
+static bool is_empty_list(const struct case_ *c, int member)
+{
+    struct sim_reach reach;
+
+    if (!sim_list_of(c->world->plan, member))
+        return false;
+    reach = local_reach(c, member);
+    for (unsigned i = 0; i < reach.count; i++) {
+        if (!sim_list_of(c->world->plan, reach.to[i]) || is_at_other_node(&member, reach.to[i]))
+            return false;
+    }
+    return true;
+}
+
+/* An empty list may bounce if the letter or a list at another MTA names it. */
+static bool may_bounce_as_empty(const struct case_ *c, int member)
+{
+    bool is_entered = is_named(c, member);
+
+    for (unsigned i = 0; i < c->all.count; i++) {
+        const struct sim_entry *list = sim_list_of(c->world->plan, c->all.to[i]);
+
+        if (list && is_at_other_node(&member, c->all.to[i]))
+            is_entered |= sim_is_among(member, list->to, list->to_count);
+    }
+    return is_entered && is_empty_list(c, member);
+}
+
+/* It must, unless the letter may first reach it within a list of its MTA that has members. */
+static bool must_bounce_as_empty(const struct case_ *c, int member)
+{
+    if (!may_bounce_as_empty(c, member))
+        return false;
+    for (unsigned i = 0; !c->probe && i < c->all.count; i++) {
+        const int outer = c->all.to[i];
+        struct sim_reach within;
+
+        if (is_at_other_node(&member, outer) || is_empty_list(c, outer))
+            continue;
+        within = local_reach(c, outer);
+        if (sim_is_among(member, within.to, within.count))
+            return false;
+    }
+    return true;
+}
+
 /* The lists that the letter reaches. Which of them serves a member depends on timing. */
 struct lists {
     bool tell_mailbox;                   /* one reports to the mailbox as its owner */
@@ -223,6 +286,8 @@ static bool is_deserved(const struct case_ *c, const struct sim_member_fact *f)
 
     if (!exists(c, f->member) && sim_is_nobodys_code(c->world, f->member, g))
         return true;
+    if (g->diagnostic == MTS_DL_EXPANSION_FAILURE && may_bounce_as_empty(c, f->member))
+        return true;
     if (g->diagnostic == SIM_RETURN_DIAGNOSTIC && is_steered(c, SIM_RETURNED, f->member))
         return excuse(c, SIM_X_RETURNED);
     /* Without the marks of expansions, a copy that comes back to a domain looks like a loop. */
@@ -244,6 +309,8 @@ static const char *judge_fact(const struct case_ *c, const struct sim_member_fac
         return copies == 1 && !c->probe ? NULL : "member-once";
     if (f->kind == GIVEN_UP)
         return is_deserved(c, f) ? NULL : "deserved";
+    if (f->kind == TOLD_DELIVERED && must_bounce_as_empty(c, f->member))
+        return "consistent";
     if (f->kind == TOLD_FAILED ? !is_given_up(c, f->member)
                                : !copies && !c->probe && !sim_list_of(c->world->plan, f->member))
         return "consistent";
@@ -260,7 +327,7 @@ static bool is_reported(const struct case_ *c, int member)
     const struct lists l = lists_of(c, member, ANY);
     const bool named = is_named(c, member);
 
-    if (!exists(c, member))
+    if (!exists(c, member) || must_bounce_as_empty(c, member))
         return (named || l.informed) && (c->report == 0 || !(named || l.pass_failures) ||
                                          count(c, TOLD_FAILED, member, c->originator, ANY));
     if (c->report < 2 || is_given_up(c, member) || !(named || l.pass_deliveries) ||

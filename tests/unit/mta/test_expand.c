@@ -115,7 +115,7 @@ static void a_deferred_message_and_a_crash(void **state)
 }
 
 /* A round keeps to the list with which it has begun. This one asks for notes, to route the reports
- * on the members, so the next round finds the list empty. */
+ * on the members, so the next round finds the list empty, and bounces the message. */
 static void the_list_changes_meanwhile(void **state)
 {
     struct bench *b = *state;
@@ -124,9 +124,9 @@ static void the_list_changes_meanwhile(void **state)
     arrive(b, to_all(b, 0));
     step_into_it(b);
     bench_change(b, LIST_ALL, "{\"members\": []}");
-    assert_int_equal(failures, SOME / 2);
+    assert_int_equal(failures, SOME / 2 + 1);
     assert_true(b->completions == 1 && b->result == X4_OK);
-    assert_int_equal(mta_counters(b->mta)->non_delivered, 0);
+    assert_int_equal(mta_counters(b->mta)->non_delivered, 1);
     assert_int_equal(bench_queued(b, TO_BERLIN) + bench_entries(b, BOX_JIM), 0);
 }
 

@@ -190,6 +190,7 @@ static void released_distress_is_exempt_from_ordinary_rules(void **state)
     const struct letter letter = {.originator = BOB, .recipients = {JIM}};
     const struct slice contents[] = {ATS_MESSAGE("FF"), ATS_MESSAGE("SS")};
 
+    bench_change(b, TO_BERLIN, "{\"address-spaces\": [\"C=XX; A=ICAO\"]}");
     bench_change(b, "/o=Acme/ou=London/cn=Configuration/cn=Rules/cn=block",
                  "{\"position\": 1, \"condition\": \"to:*\", \"action\": \"reject\"}");
     for (size_t i = 0; i < 2; i++) {
