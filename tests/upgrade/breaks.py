@@ -30,6 +30,10 @@ BREAKS = {
     'Your own domain in accept-from does not admit the Internet': [],
     'x400gw trusts no sender while Postfix trusts all of mynetworks': [],
     'A new SWIM gateway treats broker addresses as queues': [('classes', '/default-kind/default: ')],
+    'Mail in the name of a local user is quarantined': [],
+    'Mail for an empty list bounces': [('events', '/20304 is gone')],
+    'Distress messages pass rules only on a site with air traffic': [],
+    'A ping sends no password to a host without a connector': [],
 }
 
 

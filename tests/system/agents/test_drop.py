@@ -261,7 +261,7 @@ def test_all_that_arrives_becomes_files(mta, drop):
 
 
 def test_a_borrowed_name_chooses_no_folder(office):
-    mta, bob, tess = office.start().mta, office.user('bob'), office.peer.user('tess')
+    mta, bob, tess = office.start().mta, office.user('ghost'), office.peer.user('tess')
     drop = Drop(mta, 'cy', {'bob': bob, 'tess': tess})
     for local_id, name in ('one', bob), ('two', tess):
         office.peer.transfer(apdu.message(name, [office.user('cy')], local_id, ipm(ia5(ORDER))))
