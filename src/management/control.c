@@ -139,7 +139,6 @@ void control_free(struct control **handle)
     failures_free(&c->failures);
     json_decref(c->misplaced_addresses);
     json_decref(c->unsaved_cursors);
-    json_decref(c->overlaps.example);
     task_free(c->recorder);
     task_free(c->alerts);
     task_free(c->reports);

@@ -174,7 +174,7 @@ static void refuse(struct sim_world *w, const struct sim_entry *e)
 const struct sim_kind sim_kinds[] = {
     {"world",
      {"nodes", "shared", "alternates", "loops", "patience", "timeout", "delay", "pieces", "commit",
-      "most", "connections", "zone", "before", "extensions", "wide", "fallback"},
+      "most", "connections", "zone", "before", "extensions", "wide"},
      NULL,
      "what all sites have in common: limits, the zone, when its clocks change; the weather",
      NULL},

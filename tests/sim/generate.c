@@ -603,13 +603,12 @@ static void make_extensions(struct making *m)
     }
 }
 
-/* Half of the worlds with alternates give them less specific address spaces. */
+/* A quarter of the worlds with alternates give them less specific address spaces. */
 static void make_backup_routes(struct making *m)
 {
     struct sim_entry *world = &m->plan->entry[0];
 
-    *sim_arg(world, "wide") = sim_get(world, "alternates") && percent(m, 50);
-    *sim_arg(world, "fallback") = percent(m, 50);
+    *sim_arg(world, "wide") = sim_get(world, "alternates") && percent(m, 25);
 }
 
 void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_plan *plan)

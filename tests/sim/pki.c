@@ -151,7 +151,8 @@ const char *sim_pki_stack(const struct sim_plan *plan)
     return "";
 }
 
-int sim_pki_strictness(const struct sim_plan *plan, int node, int peer)
+/* The TLS policy of the connector: 0 for off, 1 for outgoing, 2 for required. */
+static int strictness(const struct sim_plan *plan, int node, int peer)
 {
     if (!calls_with_tls(plan, node, peer))
         return 0;
@@ -162,7 +163,7 @@ const char *sim_pki_connector(const struct sim_plan *plan, int node, int peer)
 {
     static const char *const lines[] = {"", "    tls: outgoing,\n", "    tls: required,\n"};
 
-    return lines[sim_pki_strictness(plan, node, peer)];
+    return lines[strictness(plan, node, peer)];
 }
 
 /* ---- the invariants -------------------------------------------------------------------------- */

@@ -33,5 +33,3 @@ void sim_pki_taken_into_use(struct sim_node *node);
 /* Gives a few plans TLS and strong binds on some links; faults: and certificates that change within
  * span. */
 void sim_pki_generate(struct sim_plan *plan, int64_t span, bool faults);
-/* The TLS policy of the connector: 0 for off, 1 for outgoing, 2 for required. */
-int sim_pki_strictness(const struct sim_plan *plan, int node, int peer);

@@ -166,23 +166,6 @@ int sim_site_hops(const struct sim_plan *plan, int from, int to)
     return node >= 1 && node <= sim_site_nodes(plan) ? hops[node] : FAR;
 }
 
-/* A less specific alternate needs backup-routes=all-matching, and a TLS policy that is as strict as
- * that of every main route. */
-static bool may_fall_back(const struct sim_plan *plan, int node, int neighbour, int target)
-{
-    if (!sim_get(sim_site_world(plan), "fallback"))
-        return false;
-    for (int other = 1; other <= (int)sim_site_nodes(plan); other++) {
-        const bool is_main = sim_site_link(plan, node, other) &&
-                             sim_site_hops(plan, other, target) < sim_site_hops(plan, node, target);
-
-        if (is_main &&
-            sim_pki_strictness(plan, node, other) > sim_pki_strictness(plan, node, neighbour))
-            return false;
-    }
-    return true;
-}
-
 bool sim_site_leads(const struct sim_plan *plan, int node, int neighbour, int target)
 {
     const struct sim_entry *world = sim_site_world(plan);
@@ -195,7 +178,7 @@ bool sim_site_leads(const struct sim_plan *plan, int node, int neighbour, int ta
     further = sim_site_hops(plan, neighbour, target) - sim_site_hops(plan, node, target);
     if (further != 0 || !sim_get(world, "alternates"))
         return further < 0;
-    return !sim_get(world, "wide") || may_fall_back(plan, node, neighbour, target);
+    return !sim_get(world, "wide");
 }
 
 /* A wide space matches the same addresses, but is less specific. */
@@ -399,8 +382,6 @@ char *sim_site_text(const struct sim_plan *plan, int node)
     buf_printf(&out, "base: /o=S/ou=S\nobjects:\n  /o=S: {}\n  /o=S/ou=S: {gdi: ");
     put_gdi(plan, node, &out);
     buf_printf(&out, "}\n  cn=Configuration/cn=Servers/cn=N%d: {", node);
-    if (sim_get(world, "fallback"))
-        buf_text(&out, "backup-routes: all-matching, ");
     sim_deputies_put_server(plan, node, &out);
     buf_printf(&out,
                "mta-name: N%d, minimum-free-disk: 0,\n"

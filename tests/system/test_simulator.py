@@ -241,15 +241,12 @@ def test_a_fault_that_no_test_finds_is_a_failure():
     assert done.stdout.endswith('not found by the test conf-week\nplanted: a harmless change: failed\n')
 
 
-@pytest.mark.parametrize('world, tls, is_diverted', [
-    ('', '', True), ('wide=1', '', False), ('wide=1 fallback=1', '', True),
-    ('wide=1 fallback=1', '0 tls a=1 b=2\n', False),
-    ('wide=1 fallback=1', '0 tls a=1 b=2\n0 tls a=1 b=3\n', True)],
-    ids=['equal', 'less specific', 'fallback', 'weaker TLS', 'same TLS'])
-def test_an_outage_diverts_mail_only_as_the_world_allows(world, tls, is_diverted, tmp_path):
+@pytest.mark.parametrize('world, is_diverted', [('', True), ('wide=1', False)],
+                         ids=['equal', 'less specific'])
+def test_an_outage_diverts_mail_only_as_the_world_allows(world, is_diverted, tmp_path):
     plan = tmp_path / 'plan'
     plan.write_text(f'seed 1\n0 world nodes=3 alternates=1 {world}\n'
-                    f'0 link a=1 b=2\n0 link a=1 b=3\n0 link a=2 b=3\n{tls}'
+                    '0 link a=1 b=2\n0 link a=1 b=3\n0 link a=2 b=3\n'
                     '1 refuse node=2 on=1\n2 send node=1 to=200\n60000 break\n')
     done = run('--replay', plan)
     assert done.returncode == 0, done.stdout + done.stderr

@@ -21,8 +21,8 @@ CONFIRMED = 70  # checkpoints of 1 KiB of the half-received transfer, which is m
 OPERATOR = 'name=otto; role=operator'
 CONSOLE = 'name=x400-admin; role=console'
 DAY_MS = 24 * 3600 * 1000
-SERVER = {'archive': True, 'alert-grace': 20, 'backup-routes': 'equally-specific', 'default-size-quota': 500,
-          'disk-alarm': 1, 'working-days': 'mon-sat'}
+SERVER = {'archive': True, 'alert-grace': 20, 'default-size-quota': 500, 'disk-alarm': 1,
+          'working-days': 'mon-sat'}
 
 
 def places(addresses=('127.4.0.1', '127.4.0.2', '127.4.0.3')):

@@ -15,7 +15,6 @@ enum {
 };
 
 static const char *const authentication_values[] = {"simple", "strong", NULL};
-static const char *const backup_route_values[] = {"all-matching", "equally-specific", NULL};
 static const char *const collect_values[] = {"always", "never", NULL};
 static const char *const conformance_values[] = {"1988-normal", "1988-x410", "1984", NULL};
 static const char *const schedule_values[] = {"always", "never", "remote-initiated", NULL};
@@ -186,11 +185,6 @@ static const struct conf_attribute server_attributes[] = {
       "Enable this if other MTAs have recipients in the same domain, organization and units as "
       "local mailboxes. Mail for an unknown name in that address space is then routed onward "
       "instead of bouncing"),
-    CHOICE("backup-routes", ENUM, backup_route_values, "\"all-matching\"", LIVE, 0,
-           "Which routes may take over when a connector cannot take a message. The value "
-           "equally-specific, set for new sites, allows only routes that match the recipient as "
-           "closely as the main route. The value all-matching also allows broader routes, such as "
-           "the default route, unless their TLS policy is weaker"),
     A("default-recipients", ASSIGNMENTS, 0, 1000, "[]", "", LIVE, 0,
       "Who receives mail for unknown addresses in each address space; the most specific space "
       "applies. Only messages that allow an alternate recipient are redirected. For a catch-all, "

@@ -64,8 +64,6 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"aftn-archive", ONCE, centre_has_no_archive,
         ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
-    {"backup-routes", ONCE, routes_overlap,
-        ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
     {"user-connections", THIS_NODE, users_near_limit,
         ALERT_WARNING,  AFTER_GRACE, BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
 

@@ -6,14 +6,6 @@
 #include "management/common/common.h"
 #include "management/common/failures.h"
 
-/* The progress of the search for overlapping routes in attention/rules/route_rules.c. */
-struct overlap_search {
-    int64_t revision, edition_ms; /* identify the configuration and AFTN tables being searched */
-    size_t hop, space, prefix, domain; /* the next index of each kind */
-    bool is_done;
-    json_t *example; /* a sentence about one overlap, or NULL */
-};
-
 struct control {
     struct control_params p;
     struct admin *admin; /* the API server; NULL before it starts and during shutdown */
@@ -28,7 +20,6 @@ struct control {
     /* an error message for each replaced or unmounted path, set by monitor/; may be NULL */
     json_t *path_faults;
     struct failures failures;
-    struct overlap_search overlaps;
     json_t *misplaced_addresses;       /* owned by attention/rules/address_rules.c; may be NULL */
     struct overdue_watch *reports;     /* owned by tracking/ */
     struct dead_letters *dead_letters; /* owned by mailbox/ */

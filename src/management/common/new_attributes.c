@@ -23,7 +23,6 @@ static const struct new_attribute new_attributes[] = {
     {"0.4", "aftn-gateway", "connector"},
     {"0.4", "gateway", "connector"},
     {"0.6", "rule"},
-    {"0.6", "server", "backup-routes"},
     {"0.6", "server", "default-size-quota"},
     {"0.6", "server", "disk-alarm"},
     {"0.6", "server", "working-days"},

@@ -7,7 +7,6 @@
 
 #include "conf/directory/index/address_index.h"
 #include "conf/schema/dn.h"
-#include "mta/routing/fallback.h"
 #include "mta/routing/routes.h"
 #include "route/samples.h"
 
@@ -68,8 +67,7 @@ struct overlap_search {
     struct route_findings findings;      /* results for the whole address space */
     const struct mta_settings *settings; /* the configuration whose routing table is searched */
     size_t count;
-    size_t backup_count; /* counted apart, so that backup routes cannot crowd out main routes */
-    bool has_warned;     /* At least one overlap has caused a warning. */
+    bool has_warned; /* At least one overlap has caused a warning. */
 };
 
 /* A more specific address space takes precedence over the changed one, so its main route is
@@ -91,18 +89,14 @@ static bool keeps_main_route(const struct overlap_search *search,
 static bool is_affected(void *ctx, const struct route_overlap *overlap)
 {
     struct overlap_search *search = ctx;
-    const struct impact *h = search->diff->impact;
-    const bool is_only_backup = keeps_main_route(search, overlap);
-    size_t *count = is_only_backup ? &search->backup_count : &search->count;
 
-    /* If backup-routes itself changes, sample_all_connectors() covers the more specific space. */
-    if (is_only_backup && !(mta_allows_fallback(h->before) && mta_allows_fallback(h->after)))
+    if (keeps_main_route(search, overlap))
         return false;
-    if (*count == OVERLAPS_SAMPLED) {
+    if (search->count == OVERLAPS_SAMPLED) {
         search->diff->is_incomplete = true;
         return false;
     }
-    (*count)++;
+    search->count++;
     return true;
 }
 
@@ -302,20 +296,6 @@ static void sample_connectors(struct connector_search *search)
     }
 }
 
-/* The server's backup-routes affects every route that overlaps a less specific one. */
-static void sample_all_connectors(struct connector_search *search)
-{
-    const struct mta_settings *after = search->diff->impact->after;
-
-    for (size_t i = 0; i < after->next_hop_count; i++) {
-        const struct mta_next_hop *hop = &after->next_hops[i];
-
-        sample_spaces(search, directory_find(after->directory, hop->dn), NULL, after->server,
-                      IN_BOTH_TABLES);
-        sample_letters(search, after, hop, after->server);
-    }
-}
-
 /* ---- local recipients ------------------------------------------------------------------------ */
 
 static const char *address_text(struct directory_address local)
@@ -497,8 +477,6 @@ void route_sample_change(struct route_diff *d, const struct conf_diff *diff)
     const struct conf_object *alias_cause = first_changed(diff, 1u << CONF_GATEWAY);
 
     sample_connectors(&connectors);
-    if (mta_allows_fallback(before) != mta_allows_fallback(after))
-        sample_all_connectors(&connectors);
     /* Address spaces and AFTN routes can match the same addresses, so a change to either affects
      * both. */
     if (connectors.changed_spaces) {
@@ -506,7 +484,7 @@ void route_sample_change(struct route_diff *d, const struct conf_diff *diff)
         sample_all_locations(d, connectors.changed_spaces);
         alias_cause = connectors.changed_spaces;
     } else if (connectors.changed_letters) {
-        letter_sample_routes(d, !mta_allows_fallback(after), connectors.changed_letters);
+        letter_sample_routes(d, true, connectors.changed_letters);
         sample_all_locations(d, connectors.changed_letters);
         alias_cause = connectors.changed_letters;
     }

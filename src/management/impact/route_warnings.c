@@ -7,7 +7,6 @@
 
 #include "base/words.h"
 #include "conf/schema/dn.h"
-#include "mta/routing/fallback.h"
 #include "route/samples.h"
 
 enum { STATE_LETTERS = 2 }; /* An AFTN prefix shorter than this covers a whole region. */
@@ -333,23 +332,13 @@ static bool gets_first_own_route(struct route_diff *d, const struct route_outcom
     return !had_specific_route(d, o) || traits_of(d, new).is_foreign;
 }
 
-/* Returns true if the backup was a less specific route, and the change sets backup-routes or a
- * stricter TLS policy. Keeping mail off such routes is the purpose of both. */
-static bool forbids_fallback(const struct route_diff *d, const struct route_outcome *o)
-{
-    if (find_considered(&o->before, o->backup_before.chosen.items->hop->dn))
-        return false;
-    return !mta_allows_fallback(d->impact->after) ||
-           o->main->tls > o->before.chosen.items->hop->tls;
-}
-
 enum impact_kind route_warn_of_backup(struct route_diff *d, const struct route_outcome *o)
 {
     const char *key;
 
     if (o->backup_after.chosen.count)
         return IMPACT_KINDS;
-    if (has_failed_over(o) || gets_first_own_route(d, o) || forbids_fallback(d, o))
+    if (has_failed_over(o) || gets_first_own_route(d, o))
         return IMPACT_KINDS;
     key = arena_printf(&d->arena, "backup %s %s", route_sample_key(o->sample), o->main->dn);
     if (route_diff_is_new(d, key))

@@ -9,9 +9,7 @@
 #include "conf/directory/index/aftn.h"
 #include "management/common/handlers.h"
 #include "management/routing/routing.h"
-#include "mta/requeue/diversion.h"
-#include "mta/routing/fallback.h"
-#include "mta/routing/route_use.h"
+#include "mta/routing/candidates.h"
 #include "mta/routing/stations.h"
 
 bool control_read_edition_time(struct control *c, const struct admin_query *query,
@@ -231,22 +229,19 @@ static json_t *edition_json(struct conf_aftn_edition e, int64_t now_ms)
         "users", (int)conf_count(e.object, "users"), "routes", (int)conf_count(e.object, "routes"));
 }
 
-/* Appends the distinct connectors that have this role, in order of increasing cost. */
-static void add_connectors(json_t *list, const struct mta_settings *settings,
-                           const struct route_matches *routes, enum mta_route_role role)
+/* Returns the distinct connectors of the routes, in order of increasing cost. */
+static json_t *connectors_json(const struct mta_settings *settings,
+                               const struct route_matches *routes)
 {
-    const struct route_match *end = routes->items + routes->count;
-    const unsigned group = role == MTA_ROLE_FALLBACK ? end[-1].group : routes->items[0].group;
+    json_t *list = json_array();
     json_t *seen = json_object();
 
     for (unsigned cost = ROUTE_COST_MIN; cost <= ROUTE_COST_MAX; cost++) {
-        for (const struct route_match *m = routes->items; m < end; m++) {
-            for (size_t i = 0; m->group == group && i < m->count; i++) {
+        for (const struct route_match *m = routes->items; m < routes->items + routes->count; m++) {
+            for (size_t i = 0; i < m->count; i++) {
                 const struct mta_next_hop *hop = &settings->next_hops[m->rows[i].target];
 
                 if (m->rows[i].cost != cost || json_object_get(seen, hop->dn))
-                    continue;
-                if (mta_route_role(settings, routes, hop) != role)
                     continue;
                 if (json_object_set(seen, hop->dn, json_true()) == 0)
                     json_array_append_new(list, json_string(hop->dn));
@@ -254,30 +249,23 @@ static void add_connectors(json_t *list, const struct mta_settings *settings,
         }
     }
     json_decref(seen);
+    return list;
 }
 
-/* Returns the connector that sends the mail at present, or NULL if the mail remains queued. */
-static const struct mta_queue *queue_in_use(const struct mta *mta, const struct mta_route_use *use)
-{
-    if (use->is_sending)
-        return use->chosen;
-    return use->backup && mta_queue_is_diverted(mta, use->chosen) ? use->backup : NULL;
-}
-
-/* The routes of an AFTN address prefix include any address spaces that are equally specific, and
- * the less specific routes to which its mail would fall back. */
+/* The routes of an AFTN address prefix include any address spaces that are equally specific. */
 static json_t *route_json(struct mta *mta, const struct mta_matches *m,
                           const struct conf_object *edition)
 {
+    const struct mta_settings *settings = mta_settings_in_force(mta);
+    const struct mta_route_query anything = {.from = "", .exclude = ""};
     const size_t start = (size_t)(m->longest - m->all.items);
-    const struct route_matches routes = {m->all.items + start, m->all.count - start};
-    const struct mta_route_use use = mta_route_use(mta, &routes);
-    const struct mta_queue *used = queue_in_use(mta, &use);
-    json_t *alternates = json_array();
+    const struct route_matches all = {m->all.items + start, m->all.count - start};
+    const struct route_matches routes = mta_eligible_routes(settings, &all, anything.from);
+    const struct mta_hop_candidate best = mta_best_candidate(mta, &routes, &anything, NULL);
+    const struct mta_queue *used = mta_candidate_works(&best) ? best.queue : NULL;
+    json_t *alternates = connectors_json(settings, &routes);
     json_t *first;
 
-    add_connectors(alternates, mta_settings_in_force(mta), &use.routes, MTA_ROLE_MOST_SPECIFIC);
-    add_connectors(alternates, mta_settings_in_force(mta), &use.routes, MTA_ROLE_FALLBACK);
     first = json_incref(json_array_get(alternates, 0));
     json_array_remove(alternates, 0);
     return json_pack("{s:s, s:o, s:o, s:s*, s:I, s:s*}", "letters", m->letters, "main", first,

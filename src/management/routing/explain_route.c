@@ -9,7 +9,6 @@
 #include "management/routing/gateway_entry.h"
 #include "management/routing/routing.h"
 #include "mta/config/lists.h"
-#include "mta/requeue/diversion.h"
 #include "mta/routing/resolve.h"
 
 static json_t *explained_json(const struct mta_route_explained *e)
@@ -30,22 +29,8 @@ static json_t *explained_json(const struct mta_route_explained *e)
     return list;
 }
 
-/* Mail that falls back to a less specific route is first queued for the chosen connector. Returns
- * the DN of the connector to which it would then move, or NULL. */
-static const char *find_diversion(struct mta *mta, const struct mta_route_explained *e)
-{
-    const struct mta_queue *queue;
-
-    if (e->chosen < 0 || !e->working_backup)
-        return NULL;
-    queue = mta_find_queue(mta, e->candidate[e->chosen].connector);
-    if (queue && queue->on_probation) /* Its mail does not fall back. */
-        return NULL;
-    return queue && mta_queue_is_diverted(mta, queue) ? e->working_backup : NULL;
-}
-
 /* Says what happens to the mail if the chosen connector fails. Returns NULL if none was chosen. */
-static json_t *outage_json(const struct mta_route_explained *e, const char *diverted_to)
+static json_t *outage_json(const struct mta_route_explained *e)
 {
     const char *chosen;
     struct buf backups;
@@ -54,9 +39,6 @@ static json_t *outage_json(const struct mta_route_explained *e, const char *dive
     if (e->no_route || e->list || e->chosen < 0 || !e->has_backups_marked)
         return NULL;
     chosen = conf_dn_leaf(e->candidate[e->chosen].connector);
-    if (diverted_to)
-        return json_sprintf("The connector %s is not sending, so mail is diverted through %s",
-                            chosen, conf_dn_leaf(diverted_to));
     buf_init(&backups, (size_t)MTA_CANDIDATES * CONF_DN_MAX);
     for (const struct mta_candidate *c = e->candidate; c < e->candidate + e->count; c++) {
         if (c->is_backup)
@@ -110,7 +92,7 @@ static bool may_be_redirected(const struct mta_route_resolved *f)
     return false;
 }
 
-static json_t *answer_json(struct mta *mta, const char *address, const struct or_address *parsed,
+static json_t *answer_json(const char *address, const struct or_address *parsed,
                            const struct mta_route_resolved *f)
 {
     static const char *const obstacles[] = {[MTA_OBSTACLE_RESTRICTED] = "restricted",
@@ -124,19 +106,17 @@ static json_t *answer_json(struct mta *mta, const char *address, const struct or
     const struct mta_route_explained *e = &f->route;
     const char *local = e->list ? e->list : e->mailbox;
     const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
-    const char *diverted_to = find_diversion(mta, e);
     const bool is_certain = !may_be_redirected(f);
 
-    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*, s:s*, s:o*, "
-                     "s:s*, s:o*, s:o*}",
-                     "address", address, "normal-form", control_address(parsed), "candidates",
-                     explained_json(e), "chosen", e->no_route ? NULL : chosen, "mailbox",
-                     e->mailbox, "list", e->list, "no-route", e->no_route, "redirections",
-                     redirections_json(f), "default-recipient", f->default_recipient, "unknown",
-                     is_certain && e->is_unknown ? json_true() : NULL, "obstacle",
-                     is_certain ? obstacles[f->obstacle] : NULL, "copy-to", f->copy_to, "outage",
-                     outage_json(e, diverted_to), "diverted-to", diverted_to, "rules",
-                     rules_json(f, false), "possible-rules", rules_json(f, true));
+    return json_pack(
+        "{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*, s:s*, s:o*, "
+        "s:o*, s:o*}",
+        "address", address, "normal-form", control_address(parsed), "candidates", explained_json(e),
+        "chosen", e->no_route ? NULL : chosen, "mailbox", e->mailbox, "list", e->list, "no-route",
+        e->no_route, "redirections", redirections_json(f), "default-recipient",
+        f->default_recipient, "unknown", is_certain && e->is_unknown ? json_true() : NULL,
+        "obstacle", is_certain ? obstacles[f->obstacle] : NULL, "copy-to", f->copy_to, "outage",
+        outage_json(e), "rules", rules_json(f, false), "possible-rules", rules_json(f, true));
 }
 
 bool control_read_source(void *request, const struct admin_query *query, const char **out)
@@ -224,7 +204,7 @@ static int try_answer(struct route_request *q, struct arena *arena, json_t **out
                           : follow_mail(q, arena, &followed, &forecast);
     if (error || mta_lookups_are_incomplete(&q->lookups))
         return error;
-    *out = answer_json(mta, q->address, &q->parsed.address, &followed);
+    *out = answer_json(q->address, &q->parsed.address, &followed);
     add_edition(q, *out);
     if (entry.refusal)
         json_object_set_new(*out, "refused-by-gateway", json_true());

@@ -56,9 +56,6 @@ static struct mta_route find_diversion(struct mta_work *w, uint32_t recipient)
     const struct mta_queue *queue = w->replaced->queue;
     const bool cannot_send =
         mta_queue_link_state(queue) == MTA_LINK_DOWN || mta_queue_activation(queue) == MTA_PAUSED;
-    /* The flow knows of a new probation before the queue does, but not of a gateway's. */
-    const bool is_on_probation =
-        queue->on_probation || probation_applies(&queue->flows[MTA_WAY_OUT].probation);
     struct mta_route_query query = mta_route_query_for(w, recipient, queue->dn);
 
     if (w->replaced->is_distress) {
@@ -71,8 +68,6 @@ static struct mta_route find_diversion(struct mta_work *w, uint32_t recipient)
             return untried;
     }
     query.accepts_probation = cannot_send && has_spare_reroutes(w);
-    /* One bad message can cause a probation, and must not send the others to a default route. */
-    query.forbids_fallback = !cannot_send && is_on_probation;
     return mta_find_working_route(w->mta, &query);
 }
 

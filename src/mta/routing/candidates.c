@@ -10,7 +10,6 @@
 #include "mta/config/restrictions.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
-#include "mta/routing/fallback.h"
 #include "mta/routing/name_owner.h"
 #include "mta/routing/visited_hops.h"
 #include "mts/label.h"
@@ -176,7 +175,6 @@ struct search {
     unsigned main_cost;        /* set with `traces`; routes that cost more are backup routes */
     /* the current address space is less specific, so all its routes are backup routes */
     bool is_less_specific;
-    enum conf_tls least_tls; /* for the current address space; see mta_fallback_tls() */
 };
 
 /* Returns true if the object has already visited the candidate. A guessed visit counts only for
@@ -207,10 +205,9 @@ static struct mta_hop_candidate candidate_of(const struct search *s,
                                              const struct mts_recipient *redirect)
 {
     const struct mta_next_hop *hop = &s->mta->settings->next_hops[row->target];
-    struct mta_hop_candidate c = {.row = row, .hop = hop, .why = MTA_ROUTE_UNKNOWN};
+    struct mta_hop_candidate c = {
+        .row = row, .hop = hop, .why = obstacle(s->mta, hop, s->query, redirect)};
 
-    if (hop->tls >= s->least_tls)
-        c.why = obstacle(s->mta, hop, s->query, redirect);
     if (c.why == MTA_ROUTE_FOUND) {
         c.queue = queue_for(s->mta, hop, s->query);
         c.why = c.queue ? MTA_ROUTE_FOUND : MTA_ROUTE_NOMEM;
@@ -259,7 +256,6 @@ struct mta_choice {
     const struct route_candidate *rows;
     const char *exclude;
     bool must_work, has_sender, is_less_specific;
-    enum conf_tls least_tls;
     unsigned main_cost; /* as in struct search; 0 if the traces were not searched */
     /* whether any of the connectors needs these checks */
     bool asks_for_1984, asks_for_redirections;
@@ -278,7 +274,7 @@ static bool was_made_for(const struct mta_choice *c, const struct search *s)
         return false;
     if (c->main_cost != s->main_cost || c->is_less_specific != s->is_less_specific)
         return false;
-    return c->least_tls == s->least_tls && c->has_sender == (query->sent_as != NULL);
+    return c->has_sender == (query->sent_as != NULL);
 }
 
 /* Finds or adds what is remembered of an address space. NULL means that memory is short, and then
@@ -302,7 +298,6 @@ static struct mta_choice *choice_for(const struct search *s, const struct route_
                              .must_work = query->must_work,
                              .main_cost = s->main_cost,
                              .is_less_specific = s->is_less_specific,
-                             .least_tls = s->least_tls,
                              .has_sender = query->sent_as != NULL};
     for (size_t i = 0; i < space->count; i++) {
         const struct mta_next_hop *hop = &s->mta->settings->next_hops[space->rows[i].target];
@@ -424,33 +419,42 @@ bool mta_has_several_routes(const struct route_matches *all)
     return false;
 }
 
-/* Sets s->least_tls for a less specific address space. Returns false if it must not be used. */
-static bool apply_fallback_rules(struct search *s, const struct route_matches *all,
-                                 const struct route_match *space)
+static bool leads_only_back(const struct mta_settings *s, const struct route_match *space,
+                            const char *from)
 {
-    const struct mta_settings *settings = s->mta->settings;
-    const struct route_matches onward = mta_onward_routes(settings, all, s->query->from);
-    const bool is_fallback = space > onward.items && space->group != onward.items->group;
+    for (size_t i = 0; i < space->count; i++) {
+        if (!conf_dn_equal(s->next_hops[space->rows[i].target].dn, from))
+            return false;
+    }
+    return true;
+}
 
-    if (!is_fallback)
-        return true;
-    s->least_tls = mta_fallback_tls(settings, &onward, space->group);
-    return mta_allows_fallback(settings) && !s->query->forbids_fallback;
+struct route_matches mta_eligible_routes(const struct mta_settings *s,
+                                         const struct route_matches *all, const char *from)
+{
+    struct route_matches eligible = {all->items, 0};
+    bool leads_onward = false;
+
+    for (const struct route_match *space = all->items; eligible.count < all->count; space++) {
+        if (leads_onward && space->group != space[-1].group)
+            break;
+        leads_onward = leads_onward || !leads_only_back(s, space, from);
+        eligible.count++;
+    }
+    return eligible;
 }
 
 static struct mta_hop_candidate best_of_all(const struct search *s, const struct route_matches *all)
 {
+    const struct route_matches eligible =
+        mta_eligible_routes(s->mta->settings, all, s->query->from);
     struct mta_hop_candidate best = {.why = MTA_ROUTE_UNKNOWN};
 
-    for (size_t i = 0; i < all->count; i++) {
+    for (size_t i = 0; i < eligible.count; i++) {
         struct search in_space = *s;
         struct mta_hop_candidate c;
 
-        if (best.queue && all->items[i].group != best.group)
-            break; /* The remaining address spaces are less specific. */
         in_space.is_less_specific = all->items[i].group != all->items[0].group;
-        if (in_space.is_less_specific && !apply_fallback_rules(&in_space, all, &all->items[i]))
-            break;
         c = recall_best(&in_space, &all->items[i]);
         c.group = all->items[i].group;
         if (!prefer(&best, &c))

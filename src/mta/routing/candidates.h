@@ -4,6 +4,7 @@
  * within this module. */
 #pragma once
 
+#include "mta/config/settings.h"
 #include "mta/routing/routes.h"
 #include "route/route.h"
 
@@ -32,8 +33,14 @@ enum mta_no_route mta_candidate_obstacle(struct mta *mta, const struct mta_next_
                                          const struct mta_route_query *query);
 /* Returns true if the matching address spaces belong to more than one connector. */
 bool mta_has_several_routes(const struct route_matches *all);
-/* Returns the best candidate of the most specific address spaces that have a usable one, as far as
- * fallback.h allows. */
+/* Returns the leading matches, which are the only ones that the mail may take. A less specific
+ * route, such as the default route, is never a backup, because its MTA may not know the recipient,
+ * and may not be trusted with the mail. But if the most specific routes lead only back to the
+ * inbound connector `from`, that MTA has passed the mail on to us, and the next routes count too.
+ * This lets several MTAs that share an address space form a chain. */
+struct route_matches mta_eligible_routes(const struct mta_settings *s,
+                                         const struct route_matches *all, const char *from);
+/* Returns the best candidate among the eligible routes. */
 struct mta_hop_candidate mta_best_candidate(struct mta *mta, const struct route_matches *all,
                                             const struct mta_route_query *query,
                                             struct arena *arena);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the route of a recipient (R2.11), and explains it. */
 #include "mta/routing/candidates.h"
-#include "mta/routing/fallback.h"
 #include "mta/routing/former_holder.h"
 #include "mta/routing/question.h"
 #include "mta/routing/synced_aliases.h"
@@ -390,21 +389,18 @@ struct explaining {
     struct mta *mta;
     struct arena *arena;
     struct mta_route_query query;
-    struct route_matches onward; /* see mta_onward_routes() */
+    struct route_matches eligible; /* see mta_eligible_routes() */
     struct mta_hop_candidate best;
     struct mta_hop_candidate backup; /* would replace `best` in an outage */
     bool unassigned;
 };
 
-/* Returns why mail may not fall back to this connector, or NULL if it may use the connector. */
-static const char *explain_role(const struct explaining *e, const struct mta_next_hop *hop)
+/* Returns NULL if the mail may use the connector. */
+static const char *explain_ineligible(const struct explaining *e, const struct mta_next_hop *hop)
 {
-    switch (mta_route_role(e->mta->settings, &e->onward, hop)) {
-    case MTA_ROLE_NONE: return "less specific, so it is not a backup route";
-    case MTA_ROLE_WEAKER_TLS:
-        return "less specific and has a weaker TLS policy, so it is not a backup route";
-    default: return NULL;
-    }
+    if (has_route_over(e->mta, &e->eligible, hop->dn))
+        return NULL;
+    return "less specific, so it is not a backup route";
 }
 
 static bool is_backup(const struct explaining *e, const struct mta_hop_candidate *c)
@@ -426,7 +422,7 @@ static void explain_row(const struct explaining *e, const struct route_reason *r
     struct mta_hop_candidate c = {.row = &r->row,
                                   .hop = &e->mta->settings->next_hops[r->row.target]};
     struct mta_candidate *shown = &out->candidate[out->count++];
-    const char *forbidden = explain_role(e, c.hop);
+    const char *forbidden = explain_ineligible(e, c.hop);
 
     c.queue = mta_find_queue(e->mta, c.hop->dn);
     c.why = e->unassigned ? MTA_ROUTE_NOT_SHARED : mta_candidate_obstacle(e->mta, c.hop, &e->query);
@@ -532,7 +528,7 @@ static int explain_synced_alias(const struct explaining *e, struct mta_route_exp
 
 static void explain_outage(struct explaining *e, struct mta_route_explained *out)
 {
-    e->backup = mta_best_backup(e->mta, &e->onward, &e->query, &e->best);
+    e->backup = mta_best_backup(e->mta, &e->eligible, &e->query, &e->best);
     out->has_backups_marked = true;
     if (mta_candidate_works(&e->backup))
         out->working_backup = e->backup.hop->dn;
@@ -567,7 +563,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     out->needs_1988 = out->no_route && e.best.why == MTA_ROUTE_1984;
     if (e.best.why == MTA_ROUTE_NOMEM)
         return X4_ENOMEM;
-    e.onward = mta_onward_routes(mta->settings, &matching.all, e.query.from);
+    e.eligible = mta_eligible_routes(mta->settings, &matching.all, e.query.from);
     if (!q->is_brief && e.best.queue && !mailbox)
         explain_outage(&e, out);
     if (!q->is_brief && (e.unassigned || (!matching.longest && !matching.is_narrowed)))

@@ -30,9 +30,8 @@ struct mta_route_query {
     const struct mta_redirectors *redirectors; /* also for restrictions; or NULL */
     const struct mts_report *report;           /* for the report's trace; NULL if not a report */
     uint32_t recipient;                        /* index in the envelope */
-    bool accepts_probation; /* for mta_find_working_route(): a link on probation will do */
-    bool forbids_fallback;  /* Less specific routes are not used, whatever backup-routes says. */
-    bool must_work;         /* only routes that work at present are wanted */
+    bool accepts_probation;        /* for mta_find_working_route(): a link on probation will do */
+    bool must_work;                /* only routes that work at present are wanted */
     struct mta_queue *stand_in;    /* see mta_suppose_route(); else NULL */
     struct mta_choices *choices;   /* cache shared by all recipients of the object, or NULL */
     const struct mta_tried *tried; /* routes to exclude, or NULL */

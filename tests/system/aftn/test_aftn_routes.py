@@ -15,7 +15,6 @@ from harness.amc import TABLES
 from harness.amhs import address, outward
 from harness.api import Api
 from harness.mta import BUILD, wait_for
-from peers.test_backup_routes import notices
 from upgrade.clock import Calendar
 
 REGISTER = (TABLES / 'AmhsMdRegister.csv').read_text()
@@ -430,33 +429,11 @@ def test_the_acknowledgement_waits_as_distress(circuit):
         wait_for(lambda: f'{n} distress message' in x.mta.run('health')[1], 'the alarm')
 
 
-def set_backup_routes(mta, value):
-    say(mta, 'set', '--class', 'server', 'IUTLAND', f'backup-routes={value}')
-
-
-def test_a_shorter_prefix_is_an_alternate_only_on_an_older_site(mta):
+def test_a_shorter_prefix_is_no_alternate(mta):
     say(mta, 'aftn', 'route', 'N1', 'IU')
     say(mta, 'aftn', 'route', 'N2', 'IUTA', 'IUTB')
     say(mta, 'connector', 'pause', 'N2')
     say(mta, 'send', '--from', 'IUTAMHAA', '--to', 'IUTBZTZX', '--ats', 'SS', '--text', 'MAYDAY')
     assert table(mta)['IUTB'] == ('N2', None)
     assert [leaf(item['connector']) for item in mta.queue()] == ['N2']
-    say(mta, 'queue', 'hold', mta.queue()[0]['id'])
-
-    set_backup_routes(mta, '')
-    assert table(mta)['IUTB'] == ('N2', 'N1', 'N1')
-    # At a location with mailboxes, only the routes of that location apply.
-    assert table(mta)['IUTA'] == ('N2', None)
-    assert mta.ctl('route', 'IUTAZTZX')['outage'].endswith('remains queued')
-    assert leaf(mta.ctl('route', 'IUTBZTZX')['diverted-to']) == 'N1'
-    say(mta, 'queue', 'release', mta.queue()[0]['id'])
-    wait_for(lambda: [leaf(item['connector']) for item in mta.queue()] == ['N1'], 'the message is diverted')
-
-
-@pytest.mark.parametrize('inner', ['BAAA', 'BA'], ids=['prefix', 'domain'])
-def test_an_older_site_has_a_notice_about_a_route_within_a_prefix(mta, inner):
-    set_backup_routes(mta, '')
-    say(mta, 'aftn', 'route', 'N1', 'B')
-    assert not notices(mta)
-    say(mta, 'aftn', 'route', 'N2', inner)
-    assert 'can be diverted to N1' in wait_for(lambda: notices(mta), 'the notice')[0]['text']
+    assert mta.ctl('route', 'IUTBZTZX')['outage'].endswith('remains queued')

@@ -14,7 +14,6 @@ SEEDS = range(FIRST_SEED, LAST_SEED + 1)
 HERE = Place('london')
 PARTNERS = [Place(name) for name in ('alpha', 'beta', 'gamma', 'delta')]
 SENDERS = ('ann', 'bob', 'cy')
-BACKUP_ROUTES = ('equally-specific', 'all-matching')
 
 Message = collections.namedtuple('Message', 'to sender size')
 
@@ -181,7 +180,6 @@ class RandomSite:
         self.objects[HERE.stack].update({'tls': 'optional', 'certificate': str(certificate.path),
                                          'private-key': str(certificate.key),
                                          'trust-anchors': str(certificate.path)})
-        self.set_backup_routes()
         for _ in range(dice.randrange(4, 16)):
             self.change()
         print('site:', self.objects)
@@ -191,7 +189,7 @@ class RandomSite:
 
     def edits(self):
         edits = [self.add_route] * 6 + [self.remove_route, self.set_attribute, self.move_recipient] * 2
-        edits += [self.add_backup, self.remove_connector, self.toggle_sharing, self.set_backup_routes]
+        edits += [self.add_backup, self.remove_connector, self.toggle_sharing]
         if isinstance(self.names, Letters):
             edits.append(self.edit_tables)
         if isinstance(self.names, Aliases):
@@ -263,9 +261,6 @@ class RandomSite:
         source = self.dice.choice([{'source': f'ldap:{n}'}] * 3 + [{}])
         self.objects[dn] = {'internet-address': f'a{n}@example.org', 'or-address': Aliases.people[n],
                             **source}
-
-    def set_backup_routes(self):
-        self.objects[HERE.server]['backup-routes'] = self.dice.choice(BACKUP_ROUTES)
 
     def toggle_sharing(self):
         server = self.objects[HERE.server]

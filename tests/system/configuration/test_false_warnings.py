@@ -141,7 +141,7 @@ PUBLIC, OTHER = '192.0.2.10', '192.0.2.11'
 # For each attribute that an alert, event or warning recommends: the object, and the fix.
 FIXES = {
     'access': ('ann', 'submit'), 'receipts': ('ann', 'manual'),
-    'backup-routes': ('server', 'equally-specific'), 'disk-alarm': ('server', '5%'),
+    'disk-alarm': ('server', '5%'),
     'backup-alarm': ('server', '48h'), 'behind-nat': ('stack', 'true'), 'collect-alarm': ('ann', '4h'),
     'body-parts': ('connector', ''),
     'connect-from': ('stack', 'public-address'), 'extensions': ('connector', 'explicit'),

@@ -3,7 +3,6 @@
 import pytest
 from harness.api import Api
 from harness.mta import Mta
-from harness.pki import Certificate
 from harness.site import Place, connector, site
 
 HERE, PARIS, BERNE, ZUG = Place('london'), Place('paris', country='FR'), Place('berne'), Place('zug')
@@ -22,7 +21,6 @@ def backup(space):
 
 
 PROVIDER = {TO_BERNE: spaces(BERNE.space, '*')}
-FALLBACK = {HERE.server: {'backup-routes': 'all-matching'}}
 BACKUP = {TO_BERNE: spaces(BERNE.space, backup(PARIS.space))}
 ONLY_ANN = {TO_PARIS: {'accept-from': ['ann']}}
 CARRIER = {TO_PARIS: spaces('C=FR; A=ONE; P=PARIS')}
@@ -108,17 +106,17 @@ CHANGES = {
                  [f'{HERE.user("bob")}: was mailbox bob, now bounced']),
     'a restriction': ({}, ONLY_ANN, 'mail-stopped',
                       [f'{PARIS.space} from senders that are not in accept-from: was to paris, now bounced']),
-    'the same beside a provider': (
-        {**PROVIDER, **FALLBACK}, {TO_PARIS: {'reject-from': ['bob']}}, 'restriction-bypassed',
-        [f'{PARIS.space} from bob: was to paris, now to berne']),
+    'the same beside a provider': (PROVIDER, {TO_PARIS: {'reject-from': ['bob']}}, None,
+                                   [f'{PARIS.space} from bob: was to paris, now bounced']),
+    'the same beside a backup': (BACKUP, {TO_PARIS: {'reject-from': ['bob']}}, 'restriction-bypassed',
+                                 [f'{PARIS.space} from bob: was to paris, now to berne']),
     'a limit beside a backup': (BACKUP, {TO_PARIS: {'message-size-limit': 1024}}, 'restriction-bypassed',
                                 [f'{PARIS.space} larger than 1024 KiB: was to paris, now to berne']),
-    'a provider beside a restriction': (
-        {**ONLY_ANN, **FALLBACK}, PROVIDER, 'restriction-bypassed',
-        ['P=PARIS; A= ; C=FR from senders that are not in accept-from: was bounced, now to berne',
-         'all other addresses (*): was bounced, now to berne']),
+    'a backup beside a restriction': (
+        ONLY_ANN, BACKUP, 'restriction-bypassed',
+        [f'{PARIS.space} from senders that are not in accept-from: was bounced, now to berne']),
     'a bypass that was there': (
-        {**PROVIDER, **ONLY_ANN, **FALLBACK}, {TO_PARIS: {'accept-from': ['ann', 'bob']}}, None,
+        {**BACKUP, **ONLY_ANN}, {TO_PARIS: {'accept-from': ['ann', 'bob']}}, None,
         [f'{PARIS.space} from bob: was to berne, now to paris']),
     'no route is concerned': ({}, {TO_PARIS: {'threshold': 7}, HERE.mailbox('ann'): {'quota': 9}}, None, []),
 }
@@ -143,10 +141,8 @@ def of_paris(change, main='paris', space=PARIS.space):
     return f'Backup route for {space}: {change} (main route: to {main})'
 
 
-STRICT = {HERE.server: {'backup-routes': 'equally-specific'}}
 THIRD_ROUTE = {TO_ZUG: connector(HERE, ZUG, **spaces({'space': PARIS.space, 'cost': 70}))}
 NO_BACKUP = {TO_BERNE: spaces(BERNE.space)}
-OVERLAP = 'P=PARIS; A= ; C=FR'  # The diff spells an overlap of two address spaces in this order.
 ADDED, REMOVED = 'was none, now to berne', 'was to berne, now none'
 # What is there at the start, the change, the kinds of its warnings, and all lines about backup routes.
 BACKUP_CHANGES = {
@@ -168,36 +164,21 @@ BACKUP_CHANGES = {
         {TO_PARIS: spaces('*'), TO_BERNE: spaces(backup('*'))}, {TO_ZUG: connector(HERE, ZUG)}, [],
         [of_paris(REMOVED, 'zug', ZUG.space)]),
     'a default route': ({}, PROVIDER, [], []),
-    'a default route with fallback': (FALLBACK, PROVIDER, [], [of_paris(ADDED, space=OVERLAP)]),
-    'that default route is disabled': ({**FALLBACK, **PROVIDER}, {TO_BERNE: {'enabled': False}},
-                                       ['backup-lost'], [of_paris(REMOVED, space=OVERLAP)]),
-    'fallback is allowed': (PROVIDER, FALLBACK, [], [of_paris(ADDED)]),
-    'fallback is forbidden': ({**FALLBACK, **PROVIDER}, STRICT, [], [of_paris(REMOVED)]),
-    'and a chosen backup goes too': ({**FALLBACK, **BACKUP}, {**STRICT, **NO_BACKUP}, ['backup-lost'],
-                                     [of_paris(REMOVED)]),
 }
 
 
 @pytest.mark.parametrize('name', BACKUP_CHANGES)
 def test_the_backup_routes_of_a_change(mta, name):
     start, change, warnings, expected = BACKUP_CHANGES[name]
-    answer = plan(mta, {**STRICT, **start}, change)
+    answer = plan(mta, start, change)
     assert (backup_lines(answer), kinds(answer)) == (expected, warnings)
     for line in answer.get('routing', {}).get('backups', []):
         assert ('warning' in line) == ('backup-lost' in warnings) and line['object'] in change
 
 
-def test_requiring_tls_ends_the_fallback_to_a_provider(mta, tmp_path):
-    made = Certificate(tmp_path, 'london')
-    files = {'certificate': str(made.path), 'private-key': str(made.key), 'trust-anchors': str(made.path)}
-    start = {**FALLBACK, **PROVIDER, HERE.stack: {'tls': 'optional', **files}}
-    answer = plan(mta, start, {TO_PARIS: {'tls': 'required'}})
-    assert backup_lines(answer) == [of_paris(REMOVED)] and 'backup-lost' not in kinds(answer)
-
-
 def test_backup_routes_are_listed_and_counted_apart_from_other_changes(mta):
     many = [f'C=DE; A= ; P=P{n}' for n in range(150)]
-    start = {**STRICT, TO_PARIS: spaces(*many), TO_BERNE: spaces(*map(backup, many))}
+    start = {TO_PARIS: spaces(*many), TO_BERNE: spaces(*map(backup, many))}
     routing = plan(mta, start, {TO_BERNE: None})['routing']
     assert (routing['changes'], routing['not-listed']) == ([], 0)
     assert (len(routing['backups']), routing['backups-not-listed']) == (100, 50)

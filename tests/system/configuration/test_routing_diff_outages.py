@@ -135,14 +135,12 @@ def check_address(lines, before, after, address):
         assert any(is_true(line, before, after) for line in lines), f'{address} {before} {after} {lines}'
 
 
-def loses_last_backup(before, after, versions):
-    """False if the main route changes too, or if the change forbids fallback on purpose."""
+def loses_last_backup(before, after):
+    """False if the main route changes too."""
     if before.main != after.main or list(after.diverted.values()) != [None]:
         return False
     [main] = after.main
-    old, new = ((objects[HERE.server]['backup-routes'], objects[main].get('tls', 'off'))
-                for objects in versions)
-    return old == new and backup_of(before, main) is not None
+    return backup_of(before, main) is not None
 
 
 @pytest.fixture(scope='module', name='mta')
@@ -176,5 +174,5 @@ def test_the_diff_says_what_happens_when_a_connector_fails(mta, tmp_path, kind, 
         for address in sorted(addresses):
             covering = [line for line in lines_of(answer) if names.covers(line, address)]
             check_address(covering, before[address], after[address], address)
-            if loses_last_backup(before[address], after[address], versions[n:n + 2]):
+            if loses_last_backup(before[address], after[address]):
                 assert 'backup-lost' in [warning['kind'] for warning in answer.get('harms', [])], address

@@ -305,20 +305,19 @@ def test_wrong_requests_are_refused(line):
 def test_routes_by_source_and_size(world):
     here, paris, rome, berne = Place('london'), Place('paris'), Place('rome'), Place('berne', country='CH')
     mta = world.mta(here, site(here, [(paris, {'message-size-limit': 1}), berne,
-                                      (rome, {'address-spaces': ['C=GB']})],
-                               server={'backup-routes': 'all-matching'})).start()
+                                      (rome, {'address-spaces': ['C=GB']})])).start()
 
     def route(**params):
         answer = Api(mta).get('/v1/route', address=paris.user('bob'), **params)
         return answer, [(c['matched'], c['usable'], c['attribute'], c.get('passed-over'))
                         for c in answer['candidates']]
 
-    assert route()[1] == [(True, True, 'P', None), (True, True, 'C', 'less specific'),
+    assert route()[1] == [(True, True, 'P', None),
+                          (True, True, 'C', 'less specific, so it is not a backup route'),
                           (False, False, 'C', None)]
-    for params in ({'size': 1025}, {'source': here.connector(paris)}):
-        answer, candidates = route(**params)
-        assert (answer['chosen'], candidates[0]) == (here.connector(rome), (True, False, 'P', None))
-    assert 'message-size-limit' in route(size=1025, source=here.connector(rome))[0]['no-route']
+    answer, candidates = route(source=here.connector(paris))
+    assert (answer['chosen'], candidates[0]) == (here.connector(rome), (True, False, 'P', None))
+    assert 'message-size-limit' in route(size=1025)[0]['no-route']
     assert mta.run('route', paris.user('bob'), '--size', 1025, '--source', 'to-rome')[0] == 1
 
 

@@ -11,18 +11,17 @@ REROUTED, OPEN_FAILED = 287, 289
 class Ring:
     """Three sites each reach Rome directly, or through the next site. Rome is not started yet."""
 
-    def __init__(self, world, names_own_space, by_default_route=False):
+    def __init__(self, world, names_own_space):
         self.places = [Place('london'), Place('paris', country='FR'), Place('berne', country='CH')]
         rome = Place('rome', country='IT')
         self.rome, self.sites = world.mta(rome, site(rome, self.places)), []
         for n, here in enumerate(self.places):
             following, previous = self.places[(n + 1) % 3], self.places[n - 1]
-            spaces = ['*' if by_default_route else {'space': rome.space, 'cost': 50}]
+            spaces = [{'space': rome.space, 'cost': 50}]
             if names_own_space:
                 spaces.append(following.space)
             neighbours = [rome, previous, (following, {'address-spaces': spaces})]
-            server = {'backup-routes': 'all-matching'} if by_default_route else None
-            self.sites.append(world.mta(here, site(here, neighbours, server=server)).start())
+            self.sites.append(world.mta(here, site(here, neighbours)).start())
         self.london = self.sites[0]
 
     def send(self):
@@ -55,9 +54,8 @@ def test_mail_stays_out_of_a_domain_that_the_address_spaces_name(world):
     ring.expect_arrival(sent)
 
 
-@pytest.mark.parametrize('by_default_route', [False, True], ids=['dearer route', 'default route'])
-def test_mail_that_comes_back_round_the_ring_waits_for_its_main_route(world, by_default_route):
-    ring = Ring(world, names_own_space=False, by_default_route=by_default_route)
+def test_mail_that_comes_back_round_the_ring_waits_for_its_main_route(world):
+    ring = Ring(world, names_own_space=False)
     berne, sent = ring.sites[2], [ring.send()]
     wait_for(lambda: berne.events(REROUTED) and ring.queued_for_rome(ring.london) == sent, 'it is back')
     failures = len(ring.london.events(OPEN_FAILED))

@@ -116,8 +116,9 @@ static void an_object_that_ignores_the_attribute_gets_no_value(void **state)
     directory_unref(&d);
 }
 
-#define RECORDED(change, dn, attributes)                                                           \
-    "{\"change\": \"" change "\", \"class\": \"stack\", \"object\": \"" dn                         \
+#define RECORDED(change, dn, attributes) RECORDED_OF("stack", change, dn, attributes)
+#define RECORDED_OF(class_, change, dn, attributes)                                                \
+    "{\"change\": \"" change "\", \"class\": \"" class_ "\", \"object\": \"" dn                    \
     "\", \"attributes\": {" attributes "}}"
 #define SOURCE(from, to) "\"connect-from\": {\"from\": " from ", \"to\": " to "}"
 
@@ -141,6 +142,29 @@ static void an_absent_value_in_an_old_revision_is_the_former_default(void **stat
     directory_unref(&d);
 }
 
+#define FALLBACK(from, to)                                                                         \
+    RECORDED_OF("server", "changed", SERVER,                                                       \
+                "\"backup-routes\": {\"from\": " from ", \"to\": " to "}")
+
+static void a_removed_attribute_is_dropped_but_cannot_be_asked_for(void **state)
+{
+    struct directory *d =
+        load_with(SERVER, "{\"mta-name\": \"EX1\", \"backup-routes\": \"all-matching\"}");
+
+    (void)state;
+    assert_null(json_object_get(directory_find(d, SERVER)->json, "backup-routes"));
+    d = must_apply(d, "objects: {'" SERVER "': {mta-name: EX1, backup-routes: all-matching}}");
+    patch(&d, SERVER, "{\"backup-routes\": \"equally-specific\"}", "");
+    patch(&d, SERVER, "{\"backup-routes\": null}", "");
+    patch(&d, SERVER, "{\"backup-routes\": \"all-matching\"}",
+          SERVER ": backup-routes: removed in release 0.9; the behaviour is now always that of "
+                 "\"equally-specific\"\n");
+    assert_int_equal(revert(&d, FALLBACK("\"equally-specific\"", "null")), 0);
+    assert_int_equal(revert(&d, FALLBACK("null", "\"equally-specific\"")), 1);
+    assert_null(json_object_get(directory_find(d, SERVER)->json, "backup-routes"));
+    directory_unref(&d);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -148,6 +172,7 @@ int main(void)
         cmocka_unit_test(a_new_object_gets_the_default_on_an_old_site_too),
         cmocka_unit_test(an_object_that_ignores_the_attribute_gets_no_value),
         cmocka_unit_test(an_absent_value_in_an_old_revision_is_the_former_default),
+        cmocka_unit_test(a_removed_attribute_is_dropped_but_cannot_be_asked_for),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -251,8 +251,6 @@ static void it_sends_nothing_to_the_default_route(void **state)
 
     (void)state;
     open_routes(&r, settings[0]);
-    site_change_object(&r.pair->a, mta_server(r.pair->a.mta)->dn,
-                       "{\"backup-routes\": \"all-matching\"}");
     site_change(&r.pair->a, "{\"address-spaces\": [\"C=FR; A= ; P=BISTRO\"]}");
     r.main.longest = LONGEST;
     send_and_wait(&r, &too_long, 2 * SECOND);

@@ -17,7 +17,7 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
            'decision': '-Wl,--wrap=store_find_digests,--wrap=store_fetch,--wrap=store_commit'}
 foreach name : ['alternates', 'borrowed_names', 'own_mail',
                 'circles', 'clock', 'compact_json', 'convert', 'dead_letters', 'decision', 'dedup',
-                'deputies', 'digest', 'expand', 'fallback', 'forwarded_back',
+                'deputies', 'digest', 'expand', 'backup_routes', 'forwarded_back',
                 'hidden_loops', 'lanes', 'large', 'loop_cache', 'loops', 'many_recipients', 'mta',
                 'order', 'orphans', 'peers', 'portions', 'quarantine', 'races', 'receipt',
                 'recipients', 'reroute', 'resend', 'resume', 'row_cache', 'track']

@@ -37,7 +37,7 @@ test('a viewer sees what routes here, and how names resolve', async (world) => {
   await vera.check('connected-sites');
   await vera.open(`/directory${london.connector(paris)}/connected-sites`);
   await vera.sees(vera.row(/P=PARIS.*this connectorNo alternative route/));
-  await london.ctl('set', london.server, 'backup-routes=all-matching');
+  await london.ctl('set', 'to Berne', `address-spaces+={space: "${paris.space}", cost: 50}`);
   await vera.page.reload();
   await vera.sees(vera.row(/P=PARIS.*this connectorAlternative route: to Berne/));
   await vera.seesNo(vera.row('LYON'));

@@ -91,8 +91,6 @@ declare namespace Api {
     caveat?: string;
     /** What happens to the mail if the chosen connector fails, as a sentence. */
     outage?: string;
-    /** The less specific route that takes the mail, because the chosen connector cannot send. */
-    'diverted-to'?: Dn;
     /**
      * The mail rules that would apply, in order. If one holds the mail, the other fields describe
      * what happens after the release. A rule that redirects is also listed in `redirections`.

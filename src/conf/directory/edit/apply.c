@@ -180,25 +180,6 @@ const struct conf_object *conf_find_predecessor(const struct directory *before,
     return NULL;
 }
 
-/* The default of backup-routes is "all-matching", so that an upgrade removes no backup route. New
- * sites therefore store "equally-specific". Returns the value to add to a server, or NULL. */
-static const char *inherited_backup_routes(const struct run *run, const json_t *server,
-                                           const struct conf_object *old)
-{
-    const struct conf_object *other = NULL;
-
-    if (run->mode == DIRECTORY_REVERT || json_object_get(server, "backup-routes"))
-        return NULL;
-    /* Applying a file that never had the attribute must not change the routes. */
-    if (old)
-        return conf_is_site_file(run->mode) ? x4_json_text(old->json, "backup-routes") : NULL;
-    while ((other = directory_next(run->b.from, CONF_SERVER, other))) {
-        if (!x4_json_text_is(other->json, "backup-routes", "equally-specific"))
-            return NULL;
-    }
-    return "equally-specific";
-}
-
 /* Takes over the value, which may be NULL. Normalizing again puts the attribute in its place, so
  * exports have a stable order. */
 static void add_attribute(const struct conf_spot *spot, const struct conf_class *class_,
@@ -216,9 +197,6 @@ static void add_values_for_new_objects(const struct run *run, const struct conf_
 {
     const struct conf_object *old = directory_find(run->b.from, spot->dn);
 
-    if (class_ == conf_class(CONF_SERVER))
-        add_attribute(spot, class_, object, "backup-routes",
-                      json_string(inherited_backup_routes(run, *object, old)));
     if (class_ != conf_class(CONF_CONNECTOR))
         return;
     keep_order_in_amhs(*object, old);

@@ -149,9 +149,8 @@ static int check_alternate(struct amhs_check *c, const struct aftn_message *m, s
                            struct why *why)
 {
     const json_t *route = route_of(c, m, to);
-    const char *chosen = x4_json_text_or(route, "diverted-to", x4_json_text(route, "chosen"));
-    const bool is_failing =
-        json_is_false(json_object_get(route, "sending")) && !x4_json_text(route, "diverted-to");
+    const char *chosen = x4_json_text(route, "chosen");
+    const bool is_failing = json_is_false(json_object_get(route, "sending"));
 
     if (!route)
         return OBSTACLE("x400d has not answered the query for a route to %.*s", SLICE_ARG(to));

@@ -164,7 +164,7 @@ function Sentence({ answer }: Props) {
           <Text>{answer.outage}</Text>.
         </p>
       )}
-      {waits && !answer['diverted-to'] && (
+      {waits && (
         <p>
           The message would remain queued ({outbound?.word})
           {connector['next-open-ms'] > 0 && (

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* When mail may leave its route for a less specific one. Berlin is a partner, and Paris is a
- * provider with the default route. Every reason to leave is tried under every policy. */
+/* When mail may leave its route. Berlin is a partner, and Paris is a provider with the default
+ * route. Every reason to leave is tried with and without an equally specific route to Paris. */
 #include "cached.h"
 #include "fixture.h"
 
@@ -11,7 +11,6 @@
 
 #include <cmocka.h>
 
-#define SERVER     "/o=Acme/ou=London/cn=Configuration/cn=Servers/cn=EX1"
 #define CONTENT    SLICE_LIT("content")
 #define MAX        "/S=Max/O=Wien/PRMD=WALZER/ADMD= /C=AT/"
 #define POSTAL_EVA "/PD-PN=Eva/PD-PC=10115/PD-C=DE/ADMD= /C=DE/"
@@ -21,23 +20,9 @@
 enum { MINUTE_MS = 60 * 1000, ATTEMPTS = 20 };
 
 static const struct policy {
-    const char *backup_routes, *provider_spaces, *partner_tls, *provider_tls;
+    const char *provider_spaces;
     bool uses_provider;
-} policies[] = {
-    {"'equally-specific'", DEFAULT, "off", "off", false},
-    {"'equally-specific'", DEFAULT, "required", "required", false},
-    {"'equally-specific'", BACKUP, "off", "off", true},
-    {"'equally-specific'", BACKUP, "required", "off", true},
-    {"null", DEFAULT, "off", "off", true},
-    {"null", DEFAULT, "required", "off", false},
-    {"'all-matching'", DEFAULT, "off", "required", true},
-    {"'all-matching'", DEFAULT, "outgoing", "off", false},
-    {"'all-matching'", DEFAULT, "outgoing", "outgoing", true},
-    {"'all-matching'", DEFAULT, "required", "off", false},
-    {"'all-matching'", DEFAULT, "required", "outgoing", false},
-    {"'all-matching'", DEFAULT, "required", "required", true},
-    {"'all-matching'", BACKUP, "required", "off", true},
-};
+} policies[] = {{DEFAULT, false}, {BACKUP, true}};
 
 static void set(struct bench *b, const char *dn, const char *members)
 {
@@ -52,12 +37,8 @@ static struct bench *site_with(const struct policy *p)
 {
     struct bench *b = bench_new("");
 
-    set(b, SERVER, arena_printf(&b->arena, "'backup-routes': %s", p->backup_routes));
-    set(b, SERVER "/cn=TCP", "'tls': 'optional', 'certificate': '/own', 'trust-anchors': '/ca'");
-    set(b, TO_BERLIN, arena_printf(&b->arena, "'tls': '%s'", p->partner_tls));
     set(b, TO_PARIS,
-        arena_printf(&b->arena, "'tls': '%s', 'address-spaces': [%s], 'remote-gdi': null",
-                     p->provider_tls, p->provider_spaces));
+        arena_printf(&b->arena, "'address-spaces': [%s], 'remote-gdi': null", p->provider_spaces));
     return b;
 }
 
@@ -186,7 +167,7 @@ static void every_reason_follows_the_policy(void **state)
     }
 }
 
-static void mail_that_the_partner_passes_on_is_not_a_fallback(void **state)
+static void mail_that_the_partner_passes_on_takes_the_default_route(void **state)
 {
     const struct letter letter = {.originator = MAX, .recipients = {EVA}};
 
@@ -200,38 +181,11 @@ static void mail_that_the_partner_passes_on_is_not_a_fallback(void **state)
     }
 }
 
-/* The default route has enough connectors for its ranking to be cached between recipients. */
-static void recipients_of_one_message_keep_their_own_tls_policy(void **state)
-{
-    static const struct policy old_site = {"null", DEFAULT, "required", "off"};
-    static const struct letter letters[] = {
-        {.originator = ANN, .report = MTS_NON_DELIVERY_REPORT, .recipients = {EVA, MAX}},
-        {.originator = ANN, .report = MTS_NON_DELIVERY_REPORT, .recipients = {MAX, EVA}}};
-    struct bench *b = site_with(&old_site);
-
-    (void)state;
-    for (int i = 0; i < 4; i++)
-        set(b, arena_printf(&b->arena, TO_PARIS " %d", i),
-            arena_printf(&b->arena,
-                         "'stack': '" SERVER "/cn=TCP', 'remote-mta-name': 'P%d', 'remote-hosts': "
-                         "['192.0.2.9'], 'address-spaces': [{'space': '*', 'cost': 9}]",
-                         i));
-    set(b, TO_PARIS " 0", "'address-spaces': ['C=AT'], 'reject-from': ['ann']");
-    set(b, TO_BERLIN, "'address-spaces': ['C=DE'], 'reject-from': ['ann']");
-    for (size_t i = 0; i < 2; i++) {
-        bench_submit(b, &letters[i], CONTENT);
-        assert_int_equal(bench_queued(b, TO_PARIS), i + 1);
-        assert_int_equal(bench_entries(b, BOX_ANN), i + 1);
-    }
-    bench_free(&b);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_reason_follows_the_policy),
-        cmocka_unit_test(mail_that_the_partner_passes_on_is_not_a_fallback),
-        cmocka_unit_test(recipients_of_one_message_keep_their_own_tls_policy),
+        cmocka_unit_test(mail_that_the_partner_passes_on_takes_the_default_route),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
