@@ -4,6 +4,8 @@ import json
 import re
 import signal
 
+import pytest
+
 from harness.api import Api
 from harness.lab import HOSTS
 from harness.mta import wait_for
@@ -81,6 +83,66 @@ def test_an_existing_connector_gets_a_notice_and_a_rejection_names_both_addresse
     # From the address that has worked, a rejection is blamed on the credentials.
     peer.ctl('set', 'to cluster', 'remote-mta-password=other')
     assert 'rejected our name or password' in lab.up[0].run('ping', 'to peer1')[1]
+
+
+def grow_from_one_host(lab, stack):
+    """ex1 runs alone on SQLite, with the only address that peer2 accepts. Its store is then copied."""
+    first, known = lab.nodes[0], lab.addresses[-1]
+    objects = json.loads(first.seed.read_text())['objects']
+    objects[lab.place.stack].update(stack)
+    del objects[lab.place.connector(lab.peers[1].place)]['local-address']
+    first.write_site({'objects': objects})
+    database, single = json.loads(first.config.read_text())['store'], lab.directory / 'single'
+    first.configure(store=str(single))
+    lab.move(known, first)
+    lab.peers[1].spawn()
+    lab.start(first)
+    lab.wait_ready(lab.peers[1])
+    send_to_peer2(lab)
+    assert lab.end(first, signal.SIGTERM) == 0
+    first.configure(store=database)
+    status, said = first.tool('--copy-from', single)
+    assert status == 0, said
+    lab.start(first)
+
+
+def send_to_peer2(lab):
+    peer = lab.peers[1]
+    count = len(peer.messages('ann'))
+    lab.ask('send', '--from', 'ann', '--to', peer.place.user('ann'), '--text', 'order')
+    peer.wait_messages('ann', count + 1)
+
+
+@pytest.mark.parametrize('stack', [
+    {'local-addresses': [], 'public-hosts': ['192.0.2.13']},
+    {'local-addresses': ['192.0.2.13'], 'connect-from': 'system'},
+    {'local-addresses': ['192.0.2.13', '192.0.2.12', '192.0.2.11']},
+], ids=['public host', 'one address', 'listed beforehand'])
+def test_a_host_that_grows_into_a_cluster_keeps_its_address(cold, stack):
+    lab, known = cold, cold.addresses[-1]
+    first, second, third = lab.nodes
+    grow_from_one_host(lab, stack)
+    lab.ask('set', lab.place.stack, f'local-addresses={",".join(lab.addresses)}')
+    for address, node in zip(lab.addresses, (second, third)):
+        lab.move(address, node)
+    lab.start(second, third)
+    send_to_peer2(lab)
+    with lab.without(first, signal.SIGTERM):  # Its heir now has two addresses, and this one is the later.
+        send_to_peer2(lab)
+    send_to_peer2(lab)
+
+    exported = lab.ask('export', '--secrets')
+    exported['objects'][lab.place.stack].update({'public-hosts': lab.addresses[:2],
+                                                 'connect-from': 'public-address'})
+    first.write_site(exported)
+    lab.ask('apply', '--replace', first.seed)
+    lab.move(lab.addresses[0], first)
+    assert lab.end(first, signal.SIGTERM) == 0
+    lab.hand_over(first, third)
+    send_to_peer2(lab)
+    assert {event['fields']['peer'].split(':')[0] for event in lab.peers[1].events(20020)} == {known}
+    assert not lab.peers[1].events(9301) and 'to peer2' not in notice(lab)
+    assert known in hosts_in_details(third, 'to peer2')
 
 
 def test_without_virtual_addresses_the_details_name_every_node(lab):

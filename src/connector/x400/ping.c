@@ -60,7 +60,7 @@ static size_t end_waiting(const struct x400_ping *p)
 
     if (!c)
         return 0;
-    mta_flow_set_caller(p->x->mta, &c->base.queue->flows[MTA_WAY_SOURCE], &p->source.address);
+    x400_source_was_accepted(c, &p->source.address);
     if (!c->base.queue->flows[MTA_WAY_OUT].flow.failures)
         mta_flow_succeeded(p->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
     if (!x400_may_open(c))

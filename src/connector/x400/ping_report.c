@@ -23,7 +23,7 @@ const char *x400_ping_warning(const struct x400_ping *p)
         return "No password was sent, because this host has no connector. To test the password, "
                "add a connector and test that.";
     if (p->lacks_source)
-        return "This node does not have the connector's local-address, so the test used another "
+        return "This node does not have the connector's source address, so the test used another "
                "source address. Save the connector, and test it again.";
     return p->ok ? mta_first_contact_warning(p->x->mta, p->profile.object) : NULL;
 }

@@ -156,6 +156,16 @@ void mta_flow_set_caller(struct mta *mta, struct mta_flow *f, const struct io_ad
     note_change(mta, f, true);
 }
 
+void mta_flow_set_source(struct mta *mta, struct mta_flow *f, const struct io_addr *source,
+                         bool is_sole_source)
+{
+    mta_flow_set_caller(mta, f, source);
+    if (f->is_sole_source == is_sole_source)
+        return;
+    f->is_sole_source = is_sole_source;
+    note_change(mta, f, true);
+}
+
 void mta_flow_bound(struct mta *mta, struct mta_flow *f, const struct io_addr *caller)
 {
     mta_flow_set_caller(mta, f, caller);

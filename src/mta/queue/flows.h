@@ -49,9 +49,12 @@ enum mta_stage {
 
 struct mta_flow {
     struct flow flow;
-    enum mta_stage stage;       /* stage of the last failure */
-    int64_t failed_transfers;   /* number of failures at MTA_STAGE_TRANSFER */
-    char caller[IO_ADDR_TEXT];  /* the source address, without a port, of the last accepted bind */
+    enum mta_stage stage;      /* stage of the last failure */
+    int64_t failed_transfers;  /* number of failures at MTA_STAGE_TRANSFER */
+    char caller[IO_ADDR_TEXT]; /* the source address, without a port, of the last accepted bind */
+    /* Only for MTA_WAY_SOURCE: `caller` was the connector's only possible source address, so the
+     * partner may know no other. */
+    bool is_sole_source;
     struct probation probation; /* only in the outbound flow of a connector */
     int64_t changed_ms;
     int64_t saved_ms;
@@ -96,6 +99,8 @@ void mta_flow_end_probation(struct mta *mta, struct mta_flow *flow);
 /* Copies a flow to the new name of its object. */
 void mta_flow_inherit(struct mta *mta, struct mta_flow *successor, const struct mta_flow *flow);
 void mta_flow_set_caller(struct mta *mta, struct mta_flow *flow, const struct io_addr *caller);
+void mta_flow_set_source(struct mta *mta, struct mta_flow *flow, const struct io_addr *source,
+                         bool is_sole_source);
 /* Records a successful inbound bind, and remembers the client's address as known. */
 void mta_flow_bound(struct mta *mta, struct mta_flow *flow, const struct io_addr *caller);
 bool mta_flow_is_known_client(const struct mta_flow *flow, const struct io_addr *caller);

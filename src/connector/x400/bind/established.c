@@ -107,7 +107,7 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     *c->last_error = '\0';
     x4_json_replace(&c->failure, NULL);
     if (a->initiator)
-        mta_flow_set_caller(c->x->mta, &c->base.queue->flows[MTA_WAY_SOURCE], &a->source.address);
+        x400_source_was_accepted(c, &a->source.address);
     mta_flow_succeeded(c->x->mta, &c->base.queue->flows[MTA_WAY_OUT], MTA_STAGE_BIND);
     x400_link_is_reachable(c);
     if (was_wanted)

@@ -110,10 +110,18 @@ unsigned x400_call_expected(struct x400 *x, const struct io_addr *remote);
  * number. */
 unsigned x400_configured_sources(const struct x400 *x, const struct x400_profile *p,
                                  const struct io_addr **out);
-/* Returns true if this node of a cluster has one of those addresses, and is keeping it. */
+/* Records that the partner has accepted a connection from this address. */
+void x400_source_was_accepted(struct x400_connector *c, const struct io_addr *source);
+/* Finds the address from which the partner has accepted us while the connector had no other. */
+bool x400_find_sole_source(const struct x400 *x, const struct x400_profile *p, struct io_addr *out);
+/* Returns that address if it is among the stack's local-addresses, or else NULL. The connector then
+ * keeps it, whichever addresses are added to the stack and in whatever order. */
+const struct io_addr *x400_kept_source(const struct x400 *x, const struct x400_profile *p);
+/* Returns true if this node of a cluster has a configured address, and is not releasing it. */
 bool x400_node_has_address(const struct x400 *x, const struct io_addr *address);
-/* Removes local-address from the profile of a draft, and returns true, if this node of a cluster
- * lacks that address. A draft has no queue that would lead its test to the right node. */
+/* Removes local-address or the kept source from the profile of a test, and returns true, if this
+ * node of a cluster lacks that address. A draft has no queue that would lead its test to the right
+ * node. */
 bool x400_drop_absent_source(struct x400 *x, struct x400_profile *p);
 /* Determines which of the configured source addresses this node has now, and notifies the other
  * nodes. */

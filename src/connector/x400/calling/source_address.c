@@ -19,6 +19,56 @@ unsigned x400_configured_sources(const struct x400 *x, const struct x400_profile
     return s ? s->profile.source_count : p->has_local_address;
 }
 
+bool x400_find_sole_source(const struct x400 *x, const struct x400_profile *p, struct io_addr *out)
+{
+    const struct mta_queue *queue = mta_find_queue(x->mta, p->object->dn);
+
+    /* Our own gateways accept every address, so their mail need not wait for one to move. */
+    if (!queue || p->has_local_address || p->peer.is_gateway || p->ignores_kept_source)
+        return false;
+    return queue->flows[MTA_WAY_SOURCE].is_sole_source &&
+           io_addr_parse(queue->flows[MTA_WAY_SOURCE].caller, 0, out) == X4_OK;
+}
+
+const struct io_addr *x400_kept_source(const struct x400 *x, const struct x400_profile *p)
+{
+    const struct io_addr *source;
+    const unsigned count = x400_configured_sources(x, p, &source);
+    struct io_addr sole;
+
+    if (count < 2 || !x400_find_sole_source(x, p, &sole))
+        return NULL;
+    for (unsigned i = 0; i < count; i++) {
+        if (io_addr_same_host(&source[i], &sole))
+            return &source[i];
+    }
+    return NULL;
+}
+
+static bool has_several_sources(const struct x400_connector *c, const struct io_addr *like)
+{
+    const struct io_addr *source;
+    const unsigned count = x400_configured_sources(c->x, &c->profile, &source);
+    unsigned of_family = 0;
+
+    for (unsigned i = 0; i < count; i++)
+        of_family += source[i].u.any.sa_family == like->u.any.sa_family;
+    return of_family > 1;
+}
+
+void x400_source_was_accepted(struct x400_connector *c, const struct io_addr *source)
+{
+    const bool is_cluster = mta_node_ops(c->x->mta)->shares_queues;
+    const bool varies = is_cluster && has_several_sources(c, source);
+    /* An operator who clears local-address wants the connector to use any address. */
+    const bool is_sole_source = !varies && !c->profile.has_local_address;
+
+    /* A test from another node, or a connection in the other address family, changes nothing. */
+    if (is_cluster && x400_kept_source(c->x, &c->profile))
+        return;
+    mta_flow_set_source(c->x->mta, &c->base.queue->flows[MTA_WAY_SOURCE], source, is_sole_source);
+}
+
 static bool is_among(const struct io_addr *address, struct slice list)
 {
     return address_list_has(list, ADDRESS_HELD, address);
@@ -31,8 +81,14 @@ bool x400_node_has_address(const struct x400 *x, const struct io_addr *address)
 
 bool x400_drop_absent_source(struct x400 *x, struct x400_profile *p)
 {
-    if (!p->has_local_address || !mta_node_ops(x->mta)->shares_queues)
+    const struct io_addr *kept = x400_kept_source(x, p);
+
+    if (!mta_node_ops(x->mta)->shares_queues)
         return false;
+    if (!p->has_local_address) {
+        p->ignores_kept_source = kept && !connector_has_address(x->io, kept, false);
+        return p->ignores_kept_source;
+    }
     p->has_local_address = connector_has_address(x->io, &p->local_address, false);
     return !p->has_local_address;
 }
@@ -42,7 +98,10 @@ bool x400_can_call_from(void *connector, struct slice addresses)
     const struct x400_connector *c = connector;
     const struct io_addr *source;
     const unsigned count = x400_configured_sources(c->x, &c->profile, &source);
+    const struct io_addr *kept = x400_kept_source(c->x, &c->profile);
 
+    if (kept)
+        return is_among(kept, addresses);
     for (unsigned i = 0; i < count; i++) {
         if (is_among(&source[i], addresses))
             return true;
@@ -108,8 +167,10 @@ static void abort_stranded(struct x400 *x, struct slice elsewhere)
 static int64_t patience_for_address(const struct x400_connector *c)
 {
     const struct x400_profile *p = &c->profile;
+    const struct io_addr *only =
+        p->has_local_address ? &p->local_address : x400_kept_source(c->x, p);
 
-    if (p->has_local_address && virtual_address_is_held_elsewhere(c->x->all, &p->local_address))
+    if (only && virtual_address_is_held_elsewhere(c->x->all, only))
         return MOVE_MS + connectors_stop_timeout_ms(c->x->all);
     return MOVE_MS;
 }

@@ -64,7 +64,8 @@ static void find_fix(struct x400 *x, const struct x400_profile *p,
                 "This host does not have %s. If it is a virtual address, start it here. Behind "
                 "NAT, set behind-nat=true on the stack %s",
                 m->expected, stack);
-    else if (p->has_local_address)
+    else if (p->has_local_address ||
+             (mta_node_ops(x->mta)->shares_queues && x400_kept_source(x, p)))
         SET_FIX(m, "Set local-address=%s on the connector, or ask the partner to accept %s",
                 m->expected, m->used);
     else if (!x400_find_public_source(x, hosts, remote, &usable))

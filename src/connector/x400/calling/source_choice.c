@@ -29,6 +29,20 @@ static void add_possible(struct x400_sources *sources, const struct io_addr *add
         sources->possible[sources->count++] = *address;
 }
 
+/* A single node cannot wait for the address to arrive on another node, so it must have it. */
+static bool choose_kept(struct x400 *x, const struct x400_profile *p, const struct io_addr *remote,
+                        struct x400_source *next)
+{
+    const struct io_addr *kept = x400_kept_source(x, p);
+
+    if (!kept || !is_same_family(kept, remote))
+        return false;
+    if (!mta_node_ops(x->mta)->shares_queues && !x400_host_has_address(x, kept))
+        return false;
+    *next = (struct x400_source){.address = *kept, .is_bound = true};
+    return true;
+}
+
 /* A single node uses the first configured address. In a cluster each node uses the first one that
  * it has, so all of them are possible. */
 static void choose_configured(struct x400 *x, const struct x400_profile *p,
@@ -52,6 +66,20 @@ static void choose_configured(struct x400 *x, const struct x400_profile *p,
     }
 }
 
+/* Of several public addresses, the partner may know only the one that it has accepted. */
+static bool find_accepted_public(struct x400 *x, const struct x400_profile *p,
+                                 const struct x400_public_hosts *hosts,
+                                 const struct io_addr *remote, struct io_addr *out)
+{
+    struct x400_public_hosts sole = {.count = 1};
+    struct io_prefix *address = &sole.address[0];
+
+    if (!x400_find_sole_source(x, p, &address->addr) || !x400_is_public(hosts, &address->addr))
+        return false;
+    address->bits = address->addr.u.any.sa_family == AF_INET ? 32 : 128;
+    return x400_find_public_source(x, &sole, remote, out);
+}
+
 static void prefer_public(struct x400 *x, const struct x400_profile *p,
                           const struct io_addr *remote, struct x400_sources *out)
 {
@@ -61,7 +89,8 @@ static void prefer_public(struct x400 *x, const struct x400_profile *p,
     x400_public_hosts(x, p, remote, &hosts);
     if (next->is_bound && x400_is_public(&hosts, &next->address))
         next->is_public = x400_host_has_address(x, &next->address);
-    else if (x400_find_public_source(x, &hosts, remote, &next->address))
+    else if (find_accepted_public(x, p, &hosts, remote, &next->address) ||
+             x400_find_public_source(x, &hosts, remote, &next->address))
         next->is_bound = next->is_public = true;
 }
 
@@ -71,7 +100,12 @@ void x400_choose_source(struct x400 *x, const struct x400_profile *p, const stru
     struct x400_source *next = &out->next;
 
     *out = (struct x400_sources){.count = 0};
-    choose_configured(x, p, remote, out);
+    if (!choose_kept(x, p, remote, next)) {
+        choose_configured(x, p, remote, out);
+    } else if (mta_node_ops(x->mta)->shares_queues) {
+        add_possible(out, &next->address); /* The queue follows this address to its node. */
+        return;
+    }
     if (!next->is_bound || connector_is_every_address(&next->address)) {
         /* Without a route the address remains unknown. */
         if (x->io->ops->source_for(x->io, remote, &out->of_kernel))

@@ -41,6 +41,7 @@ struct x400_profile {
     unsigned host_count;
     uint16_t remote_port;
     bool prefers_public_source; /* connect-from=public-address applies */
+    bool ignores_kept_source;   /* only in a test, see x400_drop_absent_source() */
     bool has_local_address;
     struct io_addr local_address;
     struct connector_selectors outgoing, incoming;

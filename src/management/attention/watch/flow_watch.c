@@ -38,6 +38,15 @@ struct flow_watch {
     int64_t saving_ms; /* the time of the last commit */
 };
 
+/* Release 0.8 did not store this, but a single node has always had one source address. The value is
+ * saved at once, because the store may be copied into a cluster before the next connection. */
+static void adopt_sole_source(const struct flow_watch *w, struct mta_flow *f, const json_t *stored)
+{
+    f->is_sole_source = json_is_true(stored);
+    if (!stored && !store_is_shared(control_store(w->task.c)))
+        f->is_sole_source = f->has_state_changed = true;
+}
+
 static void adopt_notes(void *ctx, int result)
 {
     struct flow_watch *w = ctx;
@@ -62,6 +71,8 @@ static void adopt_notes(void *ctx, int result)
                                    .changed_ms = x4_json_int(note, "changed-ms"),
                                    .saved_ms = x4_json_int(note, "changed-ms")};
             snprintf(f->caller, sizeof(f->caller), "%s", x4_json_text_or(note, "caller", ""));
+            if (way == MTA_WAY_SOURCE)
+                adopt_sole_source(w, f, json_object_get(note, "sole-source"));
         } else if (x4_json_int(note, "changed-ms") < f->changed_ms) {
             const bool is_failing = f->flow.failures > 0;
             const bool is_stored_as_failing =
@@ -128,10 +139,12 @@ static void save_if_due(void *ctx, const char *dn, enum mta_way way, struct mta_
         return;
     }
     mta_note_put(w->txn, SLICE_LIT(TOPIC), whole_key, INT64_MAX,
-                 json_pack("{s:s, s:o, s:i, s:s, s:I, s:I, s:i}", "object", dn, "flow",
+                 json_pack("{s:s, s:o, s:i, s:s, s:I, s:I, s:i, s:o*}", "object", dn, "flow",
                            flow_json(&f->flow), "stage", (int)f->stage, "caller", f->caller,
                            "changed-ms", (json_int_t)f->changed_ms, "transfers",
-                           (json_int_t)f->failed_transfers, "lost", (int)f->probation.failures));
+                           (json_int_t)f->failed_transfers, "lost", (int)f->probation.failures,
+                           "sole-source",
+                           way == MTA_WAY_SOURCE ? json_boolean(f->is_sole_source) : NULL));
     /* The queue may move before the other nodes would next read the notes. */
     if (way == MTA_WAY_SOURCE)
         store_notify(w->txn, STORE_NOTIFY_NOTE, 0, FLOW_NOTIFICATION);
