@@ -195,8 +195,8 @@ def test_debug_level_shows_how_the_protocol_went(world):
 
 
 @pytest.mark.parametrize('body_parts, expected', [
-    ('ia5-text,teletex', [b'Gr\xc8u\xfbe aus London']),
-    ('', [b'charset=ISO-8859-1', b'Gr=FC=DFe aus London'])], ids=['teletex', 'mime'])
+    ('', [b'Gr\xc8u\xfbe aus London']),
+    ('ia5-text,general-text', [b'charset=ISO-8859-1', b'Gr=FC=DFe aus London'])], ids=['teletex', 'mime'])
 def test_peers_of_1984_get_contents_of_1984(world, body_parts, expected):
     london, paris = world.pair(conformance='1984')
     london.ctl('set', london.place.connector(paris.place), f'body-parts={body_parts}')

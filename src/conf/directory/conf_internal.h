@@ -30,6 +30,7 @@ struct entry {
     atomic_uint refs;
     unsigned marks; /* 1 << its class, and those below */
     json_t *json;
+    json_t *fallback;           /* the reference that object.fallback borrows */
     struct key_list *addresses; /* that no two objects may have, in their order; NULL: none */
     struct key_list *parties;   /* for each attribute that names some, sorted */
     struct index_key target;    /* a recipient that another type of attribute names, or no text */

@@ -40,6 +40,7 @@ void conf_entry_unref(void *item)
     free(entry->target.text);
     conf_entry_unref(conf_entry_of(entry->object.defaults));
     json_decref(entry->json);
+    json_decref(entry->fallback);
     free(entry);
 }
 

@@ -449,7 +449,8 @@ static const struct conf_attribute connector_attributes[] = {
       "Additional associations, beyond max-associations, for urgent messages and reports"),
     A("keep-order", BOOL, 0, 0, "false", "", LIVE, 0,
       "Send messages of the same priority one at a time and in order, even after a failed "
-      "transfer; enabled automatically for new connectors to A=ICAO. A message can still be "
+      "transfer; the default is true for connectors to A=ICAO or with AFTN routes. A message can "
+      "still be "
       "overtaken if its own transfers keep failing, it is held or an operator acts on it, it "
       "cannot be read or stored, it cannot be sent in the peer's current mode, mail takes two "
       "routes at once, later mail enters a cluster at another node, or the clock is set back"),
@@ -464,7 +465,10 @@ static const struct conf_attribute connector_attributes[] = {
     CHOICE(
         "body-parts", FLAGS, body_part_values,
         "[\"ia5-text\", \"teletex\", \"general-text\", \"file-transfer\", \"bilaterally-defined\"]",
-        NEXT, 0, "Body part types that the remote MTA accepts; other types are converted to these",
+        NEXT, 0,
+        "Body part types that the remote MTA accepts; other types are converted to these. If "
+        "conformance is 1984 or downgrade-content is always, the default is ia5-text, teletex and "
+        "bilaterally-defined",
         .page = "Content"),
     CHOICE("character-sets", FLAGS, character_set_values,
            "[\"iso-8859-1\", \"iso-8859-2\", \"iso-8859-3\", \"iso-8859-4\", \"iso-8859-5\", "

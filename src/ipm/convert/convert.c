@@ -208,14 +208,38 @@ static int keep(struct ipm_conversion *c, const struct ipm_located *x, const str
     return put_unchanged(c, &x->part);
 }
 
+static int locate_part(struct ipm_conversion *c, const struct ipm_level *level,
+                       struct ipm_located *x, struct ber_list *sets)
+{
+    const int error = ipm_locate(&c->elements, &level->part, x);
+
+    *sets = (struct ber_list){NULL, 0};
+    if (error || x->type != IPM_EXT_GENERAL_TEXT || !ipm_refuses_any(&c->target))
+        return error;
+    return ipm_located_parameters(&c->elements, x, &ipm_type_general_text_parameters, sets);
+}
+
+/* Takes back the conversion of the current part, which has turned out to be impossible. */
+static int keep_instead(struct ipm_conversion *c)
+{
+    struct ber_list sets;
+    struct ipm_located x;
+    const int error = locate_part(c, &c->level[c->depth - 1], &x, &sets);
+
+    ipm_pieces_undo(c->out, c->opened_adapted);
+    c->text = NULL;
+    c->result->adapted = --c->adapted > 0;
+    c->result->converted = c->was_converted;
+    c->result->obstacle = IPM_NO_1984_FORM;
+    return error ? error : keep(c, &x, &sets);
+}
+
 static int put_part(struct ipm_conversion *c, const struct ipm_level *level)
 {
-    struct ber_list sets = {NULL, 0};
+    struct ber_list sets;
     struct ipm_located x;
-    int error = ipm_locate(&c->elements, &level->part, &x);
+    const int error = locate_part(c, level, &x, &sets);
 
-    if (!error && x.type == IPM_EXT_GENERAL_TEXT && ipm_refuses_any(&c->target))
-        error = ipm_located_parameters(&c->elements, &x, &ipm_type_general_text_parameters, &sets);
     if (error)
         return error;
     c->result->edited |= c->target.to_1984 && x.part.tag == BER_CONTEXT(15);
@@ -223,10 +247,12 @@ static int put_part(struct ipm_conversion *c, const struct ipm_level *level)
         return enter_forwarded(c, &x);
     if (is_taken(&c->target, x.type, &sets))
         return keep(c, &x, &sets);
+    c->adapted++;
+    c->opened_adapted = ipm_pieces_open(c->out);
+    c->was_converted = c->result->converted;
+    c->result->converted = c->result->adapted = true;
     if (level->is_signed)
         return ipm_cannot_convert(c->result, IPM_SIGNED);
-    c->adapted++;
-    c->result->converted = c->result->adapted = true;
     switch (x.type) {
     case IPM_EXT_FILE_TRANSFER: return ipm_file_to_bilateral(c, &x);
     case IPM_EXT_BILATERALLY_DEFINED: return ipm_bilateral_to_file(c, &x);
@@ -296,6 +322,9 @@ int ipm_conversion_step(struct ipm_conversion *c)
 {
     int error = take_step(c);
 
+    if (error == X4_EUNSUPP && c->target.keeps_unconvertible &&
+        c->result->obstacle != IPM_NO_1984_FORM)
+        error = keep_instead(c);
     if (!error)
         error = c->out->error;
     if (error)

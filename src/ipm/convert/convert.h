@@ -35,6 +35,9 @@ struct ipm_target {
     unsigned refused_sets;  /* general-text character sets, as a mask of 1 << enum charset */
     bool basic_only;        /* do not create extended body parts */
     bool to_1984;           /* existing extended parts are replaced too (to_1984.h) */
+    /* A part that cannot be converted, or a text that would lose characters, is treated as if the
+     * peer accepted it. With to_1984, it is then wrapped in MIME. */
+    bool keeps_unconvertible;
     /* Decode and transliterate text as release 0.2 did, so that a message queued by that release is
      * resent with the same octets. */
     bool first_edition;

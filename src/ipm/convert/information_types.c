@@ -172,6 +172,8 @@ static int predict_text(const struct ipm_target *target, enum charset set,
     struct ipm_text_form forms[IPM_TEXT_FORMS], to;
     const size_t count = ipm_text_forms(target, forms);
 
+    if (set == CHARSET_NONE && target->keeps_unconvertible)
+        set = CHARSET_UTF8; /* The text will be wrapped, so the peer gets some text part. */
     if (!count || set == CHARSET_NONE)
         return ipm_cannot_convert(out, count ? IPM_UNKNOWN_SET : IPM_NO_TEXT_ACCEPTED);
     to = forms[set == CHARSET_ASCII ? 0 : count - 1];

@@ -28,6 +28,8 @@ struct ipm_conversion {
     unsigned depth;
     struct mts_marking unwritten;      /* dropped labels whose text is still to be written */
     unsigned adapted;                  /* number of unsupported body parts converted so far */
+    size_t opened_adapted;             /* marks where the output of the latest of them begins */
+    bool was_converted;                /* result->converted before that part */
     struct ipm_recoding *text;         /* the text conversion in progress, or NULL */
     struct spelling_census *census;    /* character statistics for the current text */
     struct ipm_repacking *interchange; /* the EDI conversion in progress, or NULL */

@@ -96,7 +96,7 @@ static int choose(struct ipm_conversion *c)
     }
     /* A text in a set such as a Japanese one is better not delivered at all than delivered as
      * question marks. */
-    if (least.lost && c->text->recoder.from.report.other_set)
+    if (least.lost && (c->text->recoder.from.report.other_set || c->target.keeps_unconvertible))
         return ipm_cannot_convert(c->result, IPM_UNKNOWN_SET);
     if (c->text->to.form != IPM_AS_IA5)
         least.lost += spelling_switches(c->census);

@@ -205,8 +205,6 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
     {"source-varies", ONCE, source_address_varies,
         ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
-    {"keep-order", EACH_CONNECTOR, may_lose_order,
-        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
     {"password", EACH_CONNECTOR, uses_new_password,
         ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON, DESPITE_MAINTENANCE},
     {"password", EACH_CONNECTOR, old_password_expires,

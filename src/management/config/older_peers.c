@@ -3,7 +3,7 @@
  * nothing, so these are not impact warnings, and they never withhold it. */
 #include "management/config/older_peers.h"
 
-#include "conf/directory/edit/edit.h"
+#include "conf/schema/dependent.h"
 #include "conf/schema/dn.h"
 #include "mta/convert/extension_encoding.h"
 
@@ -21,6 +21,14 @@ static bool has_same_peer_and_mode(const struct conf_object *before,
            !conf_differs(before, after, "extensions");
 }
 
+/* Release 0.8 stored the default of a 1984 connector as its value, which outlasts the protocol. */
+static bool has_leftover_body_parts(const struct conf_object *before,
+                                    const struct conf_object *after)
+{
+    return before && conf_has_body_parts_of_1984(before) && !conf_has_body_parts_of_1984(after) &&
+           !conf_differs(before, after, "body-parts");
+}
+
 static void warn_of_connector(const struct mta *mta, const struct conf_object *before,
                               const struct conf_object *after, json_t *warnings)
 {
@@ -28,7 +36,7 @@ static void warn_of_connector(const struct mta *mta, const struct conf_object *b
 
     if (first_contact && !has_same_peer_and_mode(before, after))
         add_warning(warnings, after, first_contact);
-    if (before && conf_has_leftover_body_parts(before, after))
+    if (has_leftover_body_parts(before, after))
         add_warning(
             warnings, after,
             "body-parts still lists only the types of 1984, so files lose their names or "

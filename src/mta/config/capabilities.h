@@ -12,6 +12,7 @@ enum mta_downgrade { MTA_DOWNGRADE_WITH_P1, MTA_DOWNGRADE_ALWAYS, MTA_DOWNGRADE_
 struct mta_capabilities {
     enum mta_downgrade downgrade;
     unsigned refused_forms, refused_sets; /* as in struct ipm_target */
+    bool keeps_unconvertible;             /* likewise */
     /* if false, refused_forms and refused_sets apply only to mail that was composed here */
     bool convert_relayed;
     bool learns_encoding; /* The encoding of extensions is not configured. */

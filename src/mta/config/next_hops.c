@@ -6,6 +6,7 @@
 
 #include "base/ascii.h"
 #include "base/units.h"
+#include "conf/schema/dependent.h"
 #include "mta/config/letter_routes.h"
 #include "mta/core/state.h"
 
@@ -46,7 +47,7 @@ static struct mta_next_hop describe(const struct mta *mta, const struct mta_sett
         .dn = o->dn,
         .size_limit = (uint64_t)conf_int(o, "message-size-limit") * KIB,
         .closed = !conf_bool(o, "enabled"),
-        .keeps_order = json_is_true(json_object_get(o->json, "keep-order")),
+        .keeps_order = conf_keeps_order(o),
         .trace = MTA_TRACE_INTERNAL,
         .restricted = mta_has_restrictions(o) ? o : NULL,
     };

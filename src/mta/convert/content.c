@@ -382,6 +382,7 @@ static bool find_target(const struct mta_work *w, const struct mta_peer *peer,
 
     *out = (struct ipm_target){.refused_forms = capabilities.refused_forms,
                                .refused_sets = capabilities.refused_sets,
+                               .keeps_unconvertible = capabilities.keeps_unconvertible,
                                .first_edition = capabilities.first_edition,
                                .basic_only = peer->to_p2,
                                .to_1984 = peer->to_p2 && type->built_in == MTS_CONTENT_P22};

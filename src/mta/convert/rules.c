@@ -11,6 +11,7 @@
 enum { KNOWN = 1, DOWNGRADE_SHIFT = 1, DOWNGRADE_MASK = 3, FORMS_SHIFT = 3, SETS_SHIFT = 8 };
 /* Without this bit, copies are made exactly as release 0.2 made them. */
 enum { SECOND_EDITION = 1 << 30 };
+enum { KEEPS_UNCONVERTIBLE = 1 << 29 };
 
 /* Reading a connector's attributes costs too much to do it for each message. */
 static struct mta_capabilities capabilities_of(const struct mta *mta, struct mta_queue *queue)
@@ -36,9 +37,11 @@ uint32_t mta_rules_for(const struct mta_work *w, struct mta_queue *queue)
 
     if (w->kind != STORE_MESSAGE && w->kind != STORE_PROBE)
         return 0;
-    if (capabilities.convert_relayed || w->next_history.composed)
-        rules |= capabilities.refused_forms << FORMS_SHIFT | capabilities.refused_sets
-                                                                 << SETS_SHIFT;
+    if (!capabilities.convert_relayed && !w->next_history.composed)
+        return rules | SECOND_EDITION;
+    rules |= capabilities.refused_forms << FORMS_SHIFT | capabilities.refused_sets << SETS_SHIFT;
+    if (capabilities.keeps_unconvertible)
+        rules |= KEEPS_UNCONVERTIBLE;
     return rules | SECOND_EDITION;
 }
 
@@ -54,7 +57,8 @@ struct mta_capabilities mta_rules_unpack(uint32_t rules)
     return (struct mta_capabilities){
         .downgrade = (enum mta_downgrade)(rules >> DOWNGRADE_SHIFT & DOWNGRADE_MASK),
         .refused_forms = rules >> FORMS_SHIFT & IPM_AS_ANY,
-        .refused_sets = (rules & ~(uint32_t)SECOND_EDITION) >> SETS_SHIFT,
+        .refused_sets = (rules & ~(uint32_t)(SECOND_EDITION | KEEPS_UNCONVERTIBLE)) >> SETS_SHIFT,
+        .keeps_unconvertible = rules & KEEPS_UNCONVERTIBLE,
         .first_edition = !(rules & SECOND_EDITION),
     };
 }

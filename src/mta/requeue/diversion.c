@@ -6,6 +6,7 @@
 #include "mta/requeue/diversion.h"
 
 #include "conf/directory/index/aftn.h"
+#include "conf/schema/dependent.h"
 #include "mta/core/clock.h"
 #include "mta/requeue/batch.h"
 #include "mta/requeue/item_decision.h"
@@ -22,7 +23,7 @@ bool mta_queue_keeps_order(const struct mta *mta, const struct mta_queue *q)
 {
     const struct conf_object *connector = directory_find(mta_directory(mta), q->dn);
 
-    return connector && json_is_true(json_object_get(connector->json, "keep-order"));
+    return connector && conf_keeps_order(connector);
 }
 
 /* Pausing a connector diverts its mail only if it has AFTN routes. At other connectors, mail

@@ -65,7 +65,8 @@ def test_the_longest_letters_win_after_mailboxes_and_lists(mta):
     say(mta, 'aftn', 'route', 'N1', 'IUTA', 'B')
     say(mta, 'aftn', 'route', 'N2', 'IUTAYMYX', 'AAAATWRX', '--alternate', 'N3')
     assert say(mta, 'export', '--secrets').count('secret-of-theirs') == 3
-    assert say(mta, 'export').count('keep-order: true') == 3
+    connectors = Api(mta).get('/v1/objects', effective=1, **{'class': 'connector'})['objects']
+    assert [one['defaults']['keep-order'] for one in connectors.values()] == [True] * 3
     assert not mta.ctl('add', 'list', 'IUTAZZZX', 'members=IUTAYMYX').get('harms')
     assert ways(mta, 'IUTAMHAA', 'IUTAZZZX', 'IUTAYMYX', 'IUTAYMYA', 'IUTBYMYX', 'BCAAFTAA', 'AAAATWRX') == [
         'IUTAMHAA', 'IUTAZZZX', 'N2', 'N1', None, 'N1', 'N2']

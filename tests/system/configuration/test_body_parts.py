@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A new connector to a 1984 peer gets the body parts of 1984, and an existing connector is left alone."""
+"""The default of body-parts follows from the protocol of the connector."""
+import email
+import email.policy
 import json
 
 import pytest
 
 from harness.api import Api
-from harness.site import Place, connector, site
+from harness.site import Place, site
 
 OF_1984 = ['ia5-text', 'teletex', 'bilaterally-defined']
+ALL = ['ia5-text', 'teletex', 'general-text', 'file-transfer', 'bilaterally-defined']
 
 
 class London:
@@ -17,7 +20,8 @@ class London:
         self.dn = self.here.connector(self.there)
 
     def body_parts(self, dn=None):
-        return Api(self.mta).get(f'/v1/objects{dn or self.dn}')['object'].get('body-parts')
+        shown = Api(self.mta).get(f'/v1/objects{dn or self.dn}', effective=1)['object']
+        return {**shown['defaults'], **shown}['body-parts']
 
     def apply(self, *options, **changes):
         text = json.dumps(site(self.here, [self.there], **changes))
@@ -29,27 +33,12 @@ def london_fixture(world):
     return London(world)
 
 
-def test_each_way_of_making_a_1984_connector_sets_its_body_parts(world):
-    london = London(world, conformance='1984')
-    assert london.body_parts() == OF_1984
-    attributes = connector(london.here, london.there, conformance='1984')
-    london.mta.ctl('delete', london.dn, '--yes')
-    Api(london.mta).call('PUT', f'/v1/objects{london.dn}', attributes)
-    assert london.body_parts() == OF_1984
-    london.mta.ctl('delete', london.dn, '--yes')
-    london.apply(conformance='1984')
-    assert london.body_parts() == OF_1984
-    london.apply()
-    assert london.body_parts() is None
-    london.apply('--replace', conformance='1984')
-    assert london.body_parts() == OF_1984
-
-
 @pytest.mark.parametrize('changes, expected', [
     (['conformance=1984'], OF_1984), (['downgrade-content=always'], OF_1984),
-    (['conformance=1988-x410'], None), (['conformance=1984', 'downgrade-content=never'], None),
-    (['conformance=1984', 'body-parts='], None), (['conformance=1984', 'body-parts=ia5-text'], ['ia5-text'])])
-def test_set_adds_the_body_parts_only_if_contents_are_downgraded(london, changes, expected):
+    (['conformance=1988-x410'], ALL), (['conformance=1984', 'downgrade-content=never'], ALL),
+    (['conformance=1984', 'body-parts='], OF_1984),
+    (['conformance=1984', 'body-parts=ia5-text'], ['ia5-text'])])
+def test_the_default_is_that_of_1984_only_if_contents_are_downgraded(london, changes, expected):
     london.mta.ctl('set', london.dn, *changes)
     assert london.body_parts() == expected
 
@@ -60,25 +49,42 @@ def test_applying_the_same_file_again_changes_nothing(london):
     assert london.body_parts() == OF_1984
 
 
-def test_an_existing_1984_connector_keeps_the_default(london):
-    london.mta.ctl('set', london.dn, 'conformance=1984')
-    london.mta.ctl('set', london.dn, 'body-parts=')
-    assert london.apply(conformance='1984')['changes'] == []
-    london.mta.ctl('set', london.dn, 'open-interval=9')
-    london.mta.restart()
-    assert london.body_parts() is None
-    revision = london.mta.ctl('delete', london.dn, '--yes')['revision']
-    london.mta.ctl('revision', 'revert', revision)
-    assert london.body_parts() is None
-    london.mta.ctl('rename', london.dn, 'renamed')
-    assert london.body_parts(london.dn.replace('to paris', 'renamed')) is None
+def test_the_default_follows_a_change_of_the_protocol(london):
+    london.apply(conformance='1984')
+    assert not any('body-parts' in text for text in london.apply()['warnings'])
+    assert london.body_parts() == ALL
 
 
-def test_leaving_the_1984_protocol_warns_of_the_body_parts(london):
+GREEK = 'Καλημέρα'
+
+
+@pytest.mark.parametrize('body_parts, keeps_letters', [
+    ('', True), (','.join(OF_1984), True), ('ia5-text', False)], ids=['default', 'stored', 'narrower'])
+def test_text_that_teletex_cannot_hold_keeps_its_letters(world, tmp_path, body_parts, keeps_letters):
+    london, paris = world.pair(conformance='1984')
+    london.ctl('set', london.place.connector(paris.place), f'body-parts={body_parts}')
+    order, attachment = bytes(range(256)), tmp_path / 'order.bin'
+    attachment.write_bytes(order)
+    more = ['--attach', attachment] if keeps_letters else []
+    london.send(london.place.user('ann'), [paris.place.user('bob')], 'Hello', f'{GREEK}\r\n', *more)
+    [arrived] = paris.wait_messages('bob', 1)
+
+    def part(number):
+        return paris.run('mailbox', 'export', 'bob', arrived['entry'], '--part', number, binary=True)[1]
+
+    if not keeps_letters:
+        assert part(1).strip() == b'?' * len(GREEK)
+        return
+    wrapped = email.message_from_bytes(part(1), policy=email.policy.default)
+    assert wrapped.get_content().strip() == GREEK
+    assert part(2) == order
+
+
+def test_leaving_the_1984_protocol_warns_of_explicit_body_parts(london):
     def warns(*changes):
         return any('body-parts' in text for text in london.mta.ctl('set', london.dn, *changes)['warnings'])
 
-    assert not warns('conformance=1984')
+    assert not warns('conformance=1984', f'body-parts={",".join(OF_1984)}')
     assert not warns('conformance=1988-normal', 'body-parts=', '--dry-run')
     assert warns('conformance=1988-normal')
     assert not warns('open-interval=9')
@@ -87,7 +93,7 @@ def test_leaving_the_1984_protocol_warns_of_the_body_parts(london):
 def test_the_warning_does_not_stop_a_file_that_removes_an_object(london):
     mta, mailbox = london.mta, london.here.mailbox('spare')
     mta.ctl('add', 'mailbox', 'spare')
-    mta.ctl('set', london.dn, 'conformance=1984')
+    mta.ctl('set', london.dn, 'conformance=1984', f'body-parts={",".join(OF_1984)}')
     connector = {**mta.ctl('export', '--secrets')['objects'][london.dn], 'conformance': '1988-normal'}
     file = json.dumps({'objects': {london.dn: connector, mailbox: None}}).encode()
     assert any('body-parts' in text for text in mta.ctl('apply', '-', text_input=file)['warnings'])

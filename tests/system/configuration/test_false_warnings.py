@@ -145,7 +145,7 @@ FIXES = {
     'backup-alarm': ('server', '48h'), 'behind-nat': ('stack', 'true'), 'collect-alarm': ('ann', '4h'),
     'body-parts': ('connector', ''),
     'connect-from': ('stack', 'public-address'), 'extensions': ('connector', 'explicit'),
-    'keep-order': ('connector', 'true'), 'local-address': ('connector', PUBLIC),
+    'local-address': ('connector', PUBLIC),
     'local-addresses+': ('stack', '127.0.0.1'), 'max-user-connections': ('server', '2000'),
     'old-password-until': ('connector', ''), 'originators+': ('connector', 'P=PARIS; A= ; C=GB'),
     'public-hosts+': ('stack', OTHER), 'remote-hosts+': ('connector', OTHER),

@@ -625,12 +625,12 @@ static void test_nothing_is_written_while_nothing_happens(void **state)
     assert_int_equal(notes, 9); /* a queue that stands still is stored once an hour */
 }
 
-static json_t *connector_attributes(void)
+static bool keeps_order(void)
 {
-    return (json_t *)(uintptr_t)directory_find(p->a.directory, p->a.connector)->json;
+    return mta_queue_keeps_order(p->a.mta, mta_find_queue(p->a.mta, p->a.connector));
 }
 
-static void test_a_way_into_the_amhs_keeps_order_or_is_warned_of(void **state)
+static void test_a_connector_into_the_amhs_keeps_order(void **state)
 {
     static const char *const ways[] = {
         "{\"address-spaces\": [\"C=FR\", \"c=XX; a=icao\"]}",
@@ -643,16 +643,12 @@ static void test_a_way_into_the_amhs_keeps_order_or_is_warned_of(void **state)
             end(state);
         start("", "");
         site_change(&p->a, "{\"address-spaces\": [\"P=ICAO; A=ICAO2; C=XX\"]}");
-        assert_null(json_object_get(connector_attributes(), "keep-order"));
+        assert_false(keeps_order());
         site_change(&p->a, ways[i]);
-        assert_true(json_is_true(json_object_get(connector_attributes(), "keep-order")));
-        assert_attention("");
-        json_object_del(connector_attributes(), "keep-order"); /* as release 0.3 has stored it */
-        site_change(&p->a, "{\"threshold\": 7}");
-        assert_attention("look keep-order 1");
+        assert_true(keeps_order());
         site_change(&p->a, "{\"keep-order\": false}");
-        assert_true(json_is_false(json_object_get(connector_attributes(), "keep-order")));
-        assert_attention("solved keep-order 1");
+        assert_false(keeps_order());
+        assert_attention("");
     }
 }
 
@@ -674,7 +670,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_mail_is_late_by_its_priority_and_fades_when_sent, end),
         cmocka_unit_test_teardown(test_failing_transfers_are_told_and_return_nothing, end),
-        cmocka_unit_test_teardown(test_a_way_into_the_amhs_keeps_order_or_is_warned_of, end),
+        cmocka_unit_test_teardown(test_a_connector_into_the_amhs_keeps_order, end),
         cmocka_unit_test_teardown(test_a_pause_holds_for_distress, end),
         cmocka_unit_test_teardown(test_failing_collection_needs_attention_without_mail, end),
         cmocka_unit_test_teardown(test_held_mail_is_not_late_but_not_forgotten, end),

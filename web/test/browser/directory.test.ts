@@ -203,7 +203,6 @@ test('what the widgets write, x400d reads', async (world) => {
       'identify-by': ['address', 'mta-name'],
       'open-interval': null,
       'address-spaces': [{ space: `${paris.space}; O=Bistro`, cost: 7 }],
-      'body-parts': ['ia5-text', 'teletex', 'bilaterally-defined'],
       conformance: '1984',
       'remote-gdi': { country: 'FR', admd: ' ' },
     },

@@ -2,7 +2,6 @@
 /* Applies changes to a snapshot of the directory, which gives a new snapshot. */
 #include "base/json.h"
 #include "conf/directory/edit/steps.h"
-#include "conf/directory/index/aftn.h"
 #include "conf/schema/upgrade.h"
 #include "text/utf8.h"
 
@@ -150,65 +149,19 @@ static json_t *normal_object(struct run *run, const struct conf_spot *spot,
     return json;
 }
 
-/* ATS messages go in their order (ICAO Annex 10, Volume II, 4.4.1.2.2). That costs throughput, so a
- * neighbour that has worked without it is left to the operator, who gets a warning. */
-static void keep_order_in_amhs(json_t *connector, const struct conf_object *old)
+/* `given` is the connector as written, in which null declines a local-address. Normalizing again
+ * puts the attribute in its place, so exports have a stable order. */
+static void add_local_address(const struct run *run, const struct conf_spot *spot,
+                              const json_t *given, json_t **connector)
 {
-    if (conf_aftn_lacks_order(connector) && !(old && conf_aftn_lacks_order(old->json)))
-        json_object_set_new(connector, "keep-order", json_true());
-}
+    const char *address;
 
-bool conf_is_site_file(enum directory_mode mode)
-{
-    return mode == DIRECTORY_MERGE || mode == DIRECTORY_REPLACE;
-}
-
-const struct conf_object *conf_find_predecessor(const struct directory *before,
-                                                const struct directory *after,
-                                                const struct conf_object *connector)
-{
-    const struct conf_object *old = directory_find(before, connector->dn);
-    const char *partner = conf_str(connector, "remote-mta-name");
-
-    if (old)
-        return old;
-    while ((old = directory_next(before, CONF_CONNECTOR, old))) {
-        if (x4_json_text_is(old->json, "remote-mta-name", partner) &&
-            !directory_find(after, old->dn))
-            return old;
-    }
-    return NULL;
-}
-
-/* Takes over the value, which may be NULL. Normalizing again puts the attribute in its place, so
- * exports have a stable order. */
-static void add_attribute(const struct conf_spot *spot, const struct conf_class *class_,
-                          json_t **object, const char *name, json_t *value)
-{
-    if (value && json_object_set_new(*object, name, value) == 0)
-        x4_json_replace(object, conf_normal_object(spot, class_, *object, *object, NULL));
-}
-
-/* Stores the values that new objects get, but that are not the defaults of existing objects.
- * `given` is the object as written, in which null declines a local-address or body-parts. */
-static void add_values_for_new_objects(const struct run *run, const struct conf_spot *spot,
-                                       const struct conf_class *class_, const json_t *given,
-                                       json_t **object)
-{
-    const struct conf_object *old = directory_find(run->b.from, spot->dn);
-
-    if (class_ != conf_class(CONF_CONNECTOR))
+    if (!run->first_result || json_object_get(given, "local-address"))
         return;
-    keep_order_in_amhs(*object, old);
-    if (!run->first_result)
-        return;
-    if (!json_object_get(given, "local-address"))
-        add_attribute(spot, class_, object, "local-address",
-                      json_string(conf_default_local_address(run->b.from, run->first_result,
-                                                             spot->dn, run->mode)));
-    if (!json_object_get(given, "body-parts") &&
-        conf_needs_body_parts_of_1984(run->b.from, run->first_result, spot->dn, run->mode))
-        add_attribute(spot, class_, object, "body-parts", conf_body_parts_of_1984());
+    address = conf_default_local_address(run->b.from, run->first_result, spot->dn, run->mode);
+    if (address && json_object_set_new(*connector, "local-address", json_string(address)) == 0)
+        x4_json_replace(connector, conf_normal_object(spot, conf_class(CONF_CONNECTOR), *connector,
+                                                      *connector, NULL));
 }
 
 static void put_object(struct run *run, const struct conf_spot *spot, json_t *object)
@@ -241,8 +194,8 @@ static void put_object(struct run *run, const struct conf_spot *spot, json_t *ob
         return;
     }
     json = normal_object(run, spot, class_, object, old && !known ? old->json : known);
-    if (!known)
-        add_values_for_new_objects(run, spot, class_, object, &json);
+    if (class_ == conf_class(CONF_CONNECTOR))
+        add_local_address(run, spot, object, &json);
     if (old && json_equal(old->json, json) &&
         (!known || old->revision == revision)) { /* nothing changes */
         add_entry(&run->b, conf_entry_of(old), BUILT_SAME, spot->where);
@@ -341,11 +294,10 @@ static int apply(struct run run, const struct conf_document *document, struct di
     return b->failed ? X4_ENOMEM : X4_ECONFIG;
 }
 
-static bool lacks_connector_values(const struct run *run, const struct directory *after)
+static bool lacks_local_addresses(const struct run *run, const struct directory *after)
 {
     for (const struct conf_object *o = NULL; (o = directory_next(after, CONF_CONNECTOR, o));) {
-        if (conf_default_local_address(run->b.from, after, o->dn, run->mode) ||
-            conf_needs_body_parts_of_1984(run->b.from, after, o->dn, run->mode))
+        if (conf_default_local_address(run->b.from, after, o->dn, run->mode))
             return true;
     }
     return false;
@@ -367,7 +319,7 @@ int directory_apply(const struct directory *from, const struct conf_document *do
     struct directory *without;
     int result = apply(run, document, out);
 
-    if (result != X4_OK || (!again && !lacks_connector_values(&run, *out)))
+    if (result != X4_OK || (!again && !lacks_local_addresses(&run, *out)))
         return result;
     run.first_result = without = *out;
     result = apply(run, document, out);

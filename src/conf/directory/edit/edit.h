@@ -90,8 +90,3 @@ bool conf_draft_removals(const struct directory *from, json_t *draft, json_t *le
  * NULL. */
 int conf_draft_apply(const struct directory *from, json_t *draft, struct directory **out,
                      struct conf_errors *errors);
-
-/* Returns true if a connector stops converting contents for a 1984 peer, but keeps the body-parts
- * that such a connector gets when it is created. */
-bool conf_has_leftover_body_parts(const struct conf_object *before,
-                                  const struct conf_object *after);

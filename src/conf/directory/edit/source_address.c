@@ -61,6 +61,24 @@ static const char *first_virtual_address(const struct conf_object *stack,
     return first_public ? first_public : first;
 }
 
+/* Returns the earlier version of the connector, also if the change renames it, or NULL. */
+static const struct conf_object *find_predecessor(const struct directory *before,
+                                                  const struct directory *after,
+                                                  const struct conf_object *connector)
+{
+    const struct conf_object *old = directory_find(before, connector->dn);
+    const char *partner = conf_str(connector, "remote-mta-name");
+
+    if (old)
+        return old;
+    while ((old = directory_next(before, CONF_CONNECTOR, old))) {
+        if (x4_json_text_is(old->json, "remote-mta-name", partner) &&
+            !directory_find(after, old->dn))
+            return old;
+    }
+    return NULL;
+}
+
 const char *conf_default_local_address(const struct directory *before,
                                        const struct directory *after, const char *dn,
                                        enum directory_mode mode)
@@ -77,12 +95,12 @@ const char *conf_default_local_address(const struct directory *before,
     /* Our own gateways accept every address, so their mail need not wait for one to move. */
     if (!stack || conf_value(connector, "local-address") || conf_gateway_behind(after, connector))
         return NULL;
-    old = conf_find_predecessor(before, after, connector);
+    old = find_predecessor(before, after, connector);
     if (!old)
         return first_virtual_address(stack, connector);
     /* Applying the file that created the connector again must not change its source address. */
     old_address = x4_json_text(old->json, "local-address");
-    if (conf_is_site_file(mode) && old_address && lists(stack, "local-addresses", old_address))
+    if (mode != DIRECTORY_DRAFT && old_address && lists(stack, "local-addresses", old_address))
         return old_address;
     return NULL;
 }

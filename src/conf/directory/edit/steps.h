@@ -24,18 +24,6 @@ json_t *conf_map_parties(const struct directory *before, const struct directory 
                          const struct conf_spot *spot, const struct conf_class *class_,
                          json_t *object);
 
-bool conf_is_site_file(enum directory_mode mode);
-/* Returns the earlier version of the connector, also if the change renames it, or NULL. */
-const struct conf_object *conf_find_predecessor(const struct directory *before,
-                                                const struct directory *after,
-                                                const struct conf_object *connector);
-
-/* Returns true if a change gives the connector `dn` the body-parts of conf_body_parts_of_1984().
- * `after` is the result of the change without them. */
-bool conf_needs_body_parts_of_1984(const struct directory *before, const struct directory *after,
-                                   const char *dn, enum directory_mode mode);
-json_t *conf_body_parts_of_1984(void);
-
 /* Returns the local-address that a change gives to the connector `dn`, or NULL. `after` is the
  * result of the change without such addresses. */
 const char *conf_default_local_address(const struct directory *before,

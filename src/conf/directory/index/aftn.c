@@ -337,33 +337,6 @@ bool conf_aftn_is_extended(const struct conf_object *gateway, const char *letter
     return false;
 }
 
-static bool is_amhs_space(const char *space)
-{
-    struct or_attributes all;
-    struct arena arena;
-    bool is_amhs = false;
-
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (or_attributes_parse(slice_str(space), OR_PARSE_PATTERN, &arena, &all, NULL) == X4_OK)
-        for (size_t i = 0; i < all.count; i++)
-            is_amhs |= all.items[i].attr == OR_ADMD &&
-                       slice_eq_nocase(all.items[i].text, SLICE_LIT("ICAO"));
-    arena_free(&arena);
-    return is_amhs;
-}
-
-bool conf_aftn_is_air_traffic(const json_t *connector)
-{
-    const json_t *spaces = json_object_get(connector, "address-spaces");
-    const char *admd = x4_json_text_or(json_object_get(connector, "remote-gdi"), "admd", "");
-    bool is_amhs = strcasecmp(admd, "ICAO") == 0 || json_object_get(connector, "aftn-centre") ||
-                   json_array_size(json_object_get(connector, "aftn-routes"));
-
-    for (size_t i = 0; i < json_array_size(spaces) && !is_amhs; i++)
-        is_amhs = is_amhs_space(x4_json_text_or(json_array_get(spaces, i), "space", ""));
-    return is_amhs;
-}
-
 static bool is_in_amhs(const struct conf_object *site_or_server)
 {
     const json_t *gdi = json_object_get(site_or_server->json, "gdi");
@@ -388,9 +361,4 @@ bool conf_has_air_traffic(const struct directory *directory)
             return true;
     }
     return false;
-}
-
-bool conf_aftn_lacks_order(const json_t *connector)
-{
-    return !json_object_get(connector, "keep-order") && conf_aftn_is_air_traffic(connector);
 }

@@ -9,6 +9,7 @@
 
 #include "aviation/amhs/address/address.h"
 #include "conf/directory/directory.h"
+#include "conf/schema/dependent.h"
 
 struct conf_aftn_edition {
     const struct amhs_tables *tables; /* NULL if the directory has neither tables nor users */
@@ -63,10 +64,6 @@ enum {
     CONF_AFTN_ALTERNATE_COST = 60, /* the alternate in a row of the routing table */
 };
 
-/* Returns true if a connector with these attributes routes to A=ICAO or to an AFTN centre. */
-bool conf_aftn_is_air_traffic(const json_t *connector);
 /* Returns true if the configuration has an AFTN or SWIM gateway, AFTN tables, the ADMD ICAO, or a
  * connector for air traffic. Elsewhere, "PRI: SS" is only text that anybody can write. */
 bool conf_has_air_traffic(const struct directory *directory);
-/* Returns true if the connector carries air traffic messages but does not set keep-order. */
-bool conf_aftn_lacks_order(const json_t *connector);

@@ -3,6 +3,7 @@
  * that it refers to. */
 #include "conf/directory/index/index.h"
 #include "conf/directory/index/served.h"
+#include "conf/schema/dependent.h"
 #include "conf/schema/values.h"
 #include "route/route.h"
 
@@ -99,6 +100,11 @@ struct entry *conf_entry_new(const struct conf_object *like, json_t *json)
     *entry = (struct entry){
         {entry->dn, class_, json, NULL, like->fallback, like->revision}, .refs = 1, .json = json};
     memcpy(entry->dn, like->dn, size);
+    entry->object.fallback = entry->fallback = conf_dependent_defaults(&entry->object);
+    if (!entry->fallback) {
+        conf_entry_unref(entry);
+        return NULL;
+    }
     for (const struct conf_attribute *a = class_->attributes;
          a < class_->attributes + class_->count; a++) {
         const bool has_keys = (a->flags & CONF_UNIQUE) || conf_type_names_parties(a->type);

@@ -3,6 +3,7 @@
  * which protocol and contents it takes, and how it is recognized under another connector's name. */
 #include "connector/x400/profile/profile.h"
 
+#include "conf/schema/dependent.h"
 #include "ipm/convert/convert.h"
 
 /* The values of body-parts are in the order of enum ipm_form. */
@@ -30,6 +31,9 @@ struct mta_capabilities x400_capabilities(const struct conf_object *connector)
         if (!(taken & 1u << i))
             capabilities.refused_sets |= sets[i];
     }
+    /* The defaults of a 1984 connector must not turn any text into question marks. */
+    capabilities.keeps_unconvertible =
+        !capabilities.refused_sets && conf_has_body_parts_of_1984(connector);
     return capabilities;
 }
 

@@ -323,20 +323,6 @@ bool old_password_expires(const struct subject *s, struct finding *f)
     return lifetime_needs_warning(life, PASSWORD_NOTICE_MS, now_ms);
 }
 
-bool may_lose_order(const struct subject *s, struct finding *f)
-{
-    const struct conf_object *o = directory_find(mta_directory(s->c->p.mta), s->queue->dn);
-
-    if (!o || !conf_aftn_lacks_order(o->json))
-        return false;
-    f->count = 1;
-    f->headline = mail_headline(s, "Mail", "may arrive out of order");
-    f->text = "A cancellation could arrive before its flight plan. Set keep-order=true on the "
-              "connector, or keep-order=false if it carries no ATS messages";
-    offer(f, "edit", "keep-order");
-    return true;
-}
-
 /* ---- mailboxes ------------------------------------------------------------------------------- */
 
 bool agent_is_refused(const struct subject *s, struct finding *f)

@@ -183,8 +183,7 @@ rule_fn awaits_partner_retry, cannot_receive, connects_without_mail, partner_is_
     agent_is_refused, mailbox_is_full, is_uncollected, mailboxes_fill;
 rule_fn inbound_mail_bounces, outbound_mail_bounces, mailbox_bounces, rule_copies_fail,
     has_no_route, mail_has_looped;
-rule_fn uses_other_source_address, source_address_varies, may_lose_order, uses_new_password,
-    old_password_expires;
+rule_fn uses_other_source_address, source_address_varies, uses_new_password, old_password_expires;
 rule_fn no_node_is_ready, node_is_drained, node_is_not_ready, node_is_behind, node_is_gone,
     host_is_missing, node_has_crashed, node_has_namesake, address_is_misplaced, console_is_silent,
     console_certificate_expired, console_certificate_is_due, clocks_differ, standby_missing;
