@@ -158,7 +158,7 @@ static void a_removed_attribute_is_dropped_but_cannot_be_asked_for(void **state)
     patch(&d, SERVER, "{\"backup-routes\": null}", "");
     patch(&d, SERVER, "{\"backup-routes\": \"all-matching\"}",
           SERVER ": backup-routes: removed in release 0.9; the behaviour is now always that of "
-                 "\"equally-specific\"\n");
+                 "\"equally-specific\"");
     assert_int_equal(revert(&d, FALLBACK("\"equally-specific\"", "null")), 0);
     assert_int_equal(revert(&d, FALLBACK("null", "\"equally-specific\"")), 1);
     assert_null(json_object_get(directory_find(d, SERVER)->json, "backup-routes"));

@@ -627,7 +627,7 @@ static void test_nothing_is_written_while_nothing_happens(void **state)
 
 static bool keeps_order(void)
 {
-    return mta_queue_keeps_order(p->a.mta, mta_find_queue(p->a.mta, p->a.connector));
+    return conf_bool(directory_find(p->a.directory, p->a.connector), "keep-order");
 }
 
 static void test_a_connector_into_the_amhs_keeps_order(void **state)

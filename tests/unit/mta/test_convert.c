@@ -178,7 +178,8 @@ static void downgrading_is_among_the_terms(void **state)
 {
     struct bench *b = *state;
 
-    bench_change(b, TO_PARIS, "{\"downgrade-content\": \"always\", \"body-parts\": null}");
+    bench_change(b, TO_PARIS,
+                 "{\"downgrade-content\": \"always\", \"body-parts\": [\"general-text\"]}");
     submit(b, &to_bob, 1);
     bench_change(b, TO_PARIS, "{\"downgrade-content\": \"never\"}");
     bench_restart(b);
