@@ -12,7 +12,7 @@ import pytest
 
 from harness.circuit import TABLES
 from harness.lab import HOSTS, Active, Passive
-from harness.mta import X400D, wait_for
+from harness.mta import X400D, CtlError, wait_for
 from test_rolling_upgrade import NOT_FOLLOWED, install
 
 pytestmark = pytest.mark.mixed_versions
@@ -90,6 +90,11 @@ def test_the_upgrade_node_by_node(last_release, template, build):
     traffic, exported = open_with_old_defaults(lab, last_release)
     install(lab, traffic, first, X400D)
     assert outage_of_sink(first, lab).endswith('mail remains queued')
+
+    with pytest.raises(CtlError, match='runs an older release.* keep-order'):
+        first.ask('set', 'to sink', 'aftn-routes=LF')
+    first.ask('set', 'to sink', 'aftn-routes=LF', 'keep-order=true')
+    first.ask('set', 'to sink', 'aftn-routes=', 'keep-order=')
 
     # Each release must read the objects that the other has stored.
     for writer, reader in (first, second), (second, first):

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "conf/directory/index/served.h"
 #include "conf/directory/rules/rules.h"
+#include "conf/schema/dependent.h"
 #include "management/common/cluster_view.h"
 
 #include <stdio.h>
@@ -83,6 +84,29 @@ static const struct new_attribute new_attributes[] = {
 static const struct new_attribute sender_lists = {
     .release = "0.7", .class_name = "rule", .attribute = "condition with from-member-of"};
 
+/* Needed beside 0.8, whose nodes would reorder air traffic, or wrap files for a 1984 peer. */
+static const struct {
+    const char *name;
+    struct new_attribute refusal;
+} dependent_defaults[] = {
+    {"keep-order",
+     {.release = "0.9", .class_name = "connector", .attribute = "keep-order as a default"}},
+    {"body-parts",
+     {.release = "0.9", .class_name = "connector", .attribute = "body-parts as a default"}},
+};
+
+static const struct new_attribute *find_dependent_default(const struct conf_diff_item *item)
+{
+    for (size_t i = 0; i < sizeof(dependent_defaults) / sizeof(*dependent_defaults); i++) {
+        const char *name = dependent_defaults[i].name;
+
+        if (item->after && conf_uses_dependent_default(item->after, name) &&
+            !(item->before && conf_uses_dependent_default(item->before, name)))
+            return &dependent_defaults[i].refusal;
+    }
+    return NULL;
+}
+
 static bool has(const struct conf_object *object, const struct new_attribute *n)
 {
     return object && strcmp(object->class_->name, n->class_name) == 0 &&
@@ -130,7 +154,10 @@ const struct new_attribute *new_attribute_find(const struct conf_diff *diff)
     }
     for (size_t i = 0; i < diff->count; i++) {
         const struct conf_object *o = diff->items[i].after;
+        const struct new_attribute *dependent = find_dependent_default(&diff->items[i]);
 
+        if (dependent)
+            return dependent;
         find_newest_in_item(&diff->items[i], &found);
         if (!o || o->class_->id != CONF_RULE)
             continue;

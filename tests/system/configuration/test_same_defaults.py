@@ -57,8 +57,8 @@ def run_commands(mta):
 
 class Reference:
     def __init__(self, mta):
-        self.schema = {one['name']: one['attributes'] for one in
-                       interface.classes(interface.description(mta)).values()}
+        classes = interface.classes(interface.description(mta))
+        self.schema = {name: one['attributes'] for name, one in classes.items()}
         self.effective = self.effective_values(mta)
         exported = mta.ctl('export', '--secrets')['objects']
         # A gateway's setup also creates a connector and a mailbox, and configures them for that gateway.
