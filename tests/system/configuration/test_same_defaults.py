@@ -125,7 +125,7 @@ def by_csv(mta, reference):
     mta.ctl('import', '-', text_input=CSV.encode())
 
 
-CSV = '''class,name,addresses,members,target,internet
+CSV = '''class,name,addresses,members,target,e-mail
 mailbox,Ann Smith,"G=Ann; S=Smith; P=IUTLAND; A=ICAO; C=XX",,,info@example.com
 list,Sales,"S=Sales; P=IUTLAND; A=ICAO; C=XX",Ann Smith,,
 contact,Luc,,,"S=Luc; P=BISTRO; A= ; C=FR",

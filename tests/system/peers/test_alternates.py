@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """Alternate routes never turn a short outage into a bounce, even if no connector has remote-gdi."""
-import pytest
-
 from harness.mta import wait_for
 from harness.site import Place, site
 
