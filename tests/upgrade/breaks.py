@@ -34,6 +34,8 @@ BREAKS = {
     'Mail for an empty list bounces': [('events', '/20304 is gone')],
     'Distress messages pass rules only on a site with air traffic': [],
     'A ping sends no password to a host without a connector': [],
+    '`--if-no-impact` refuses changes that stop or divert mail': [
+        ('json', r'\.advisories'), ('api', 'advisories')],
 }
 
 

@@ -472,7 +472,7 @@ static void test_mail_that_comes_while_its_mailbox_is_removed_remains(void **sta
     trio_finish(trio_begin(1, "POST /v1/messages", letter_to(EVE)), 200);
     nodes[0].holds_fetches = false;
     assert_non_null(strstr(json_string_value(json_array_get(
-                               json_object_get(trio_finish(removal, 200), "warnings"), 0)),
+                               json_object_get(trio_finish(removal, 200), "left-behind"), 0)),
                            "3 entries will be left behind"));
     assert_int_equal(x4_json_int(json_array_get(get("/v1/remains"), 0), "entries"), 4);
 }
@@ -524,10 +524,11 @@ static void test_many_mailboxes_and_revisions(void **state)
     assert_int_equal(json_array_size(json_object_get(page, "changes")), MANY);
     page = post("/v1/apply?replace", trio_site);
     removal = x4_json_int(page, "revision");
-    /* Three harms name a mailbox that was added after the file, and one counts the others. */
-    assert_int_equal(x4_json_int(json_array_get(json_object_get(page, "harms"), 3), "count"),
+    /* The mailboxes lose their mail, and were added after the file. Of each kind, three harms name
+     * a mailbox, and one counts the others. */
+    assert_int_equal(x4_json_int(json_array_get(json_object_get(page, "harms"), 7), "count"),
                      MANY - 3);
-    assert_int_equal(json_array_size(json_object_get(page, "warnings")), 4 + MANY);
+    assert_int_equal(json_array_size(json_object_get(page, "warnings")), 8 + MANY);
     assert_int_equal(json_array_size(get("/v1/remains")), MANY);
     post(TEXT("/v1/revisions/%lld/revert", removal), NULL);
     assert_int_equal(json_array_size(get("/v1/remains")), 0);
