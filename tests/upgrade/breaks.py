@@ -36,6 +36,11 @@ BREAKS = {
     'A ping sends no password to a host without a connector': [],
     '`--if-no-impact` refuses changes that stop or divert mail': [
         ('json', r'\.advisories'), ('api', 'advisories')],
+    'A less specific route is never a backup route': [
+        (part, 'backup-routes') for part in ('classes', 'json', STORED)] + [('api', 'diverted-to')],
+    'The default of `connect-from` is `public-address`': [('classes', 'connect-from/default')],
+    'A connector keeps the source address that its partner has accepted': [],
+    'Older connectors get the defaults of `body-parts` and `keep-order`': [],
 }
 
 

@@ -16,6 +16,7 @@ from harness.p1server import P1Server
 from harness.received import Received
 from harness.site import Place, site
 from upgrade import peers, recording, store, users
+from upgrade.breaks import unintended
 from upgrade.compare import missing
 
 DUPLICATE, RESUMED = 20030, 20350  # event numbers
@@ -81,7 +82,7 @@ def test_the_store_is_whole(upgraded, request):
 @over()
 def test_the_configuration_holds_and_is_taken_again(upgraded, tmp_path):
     mta, was = upgraded
-    assert not missing(was['export'], mta.ctl('export', '--secrets'))
+    assert not unintended(missing(was['export'], mta.ctl('export', '--secrets')))
     written = tmp_path / 'export.json'
     written.write_text(json.dumps(was['export']))
     assert mta.ctl('apply', '--replace', written)['changes'] == []

@@ -6,6 +6,7 @@ import pytest
 
 from harness.mta import wait_for
 from upgrade import clock, recording
+from upgrade.breaks import unintended
 from upgrade.compare import missing
 from upgrade.site_backup import ARCHIVE, PARTIAL, contents, new_host
 
@@ -33,7 +34,7 @@ def test_a_whole_site_is_restored_on_a_new_host(tmp_path, release, engine):
         shell('systemctl is-enabled x400-backup.timer')
         wait_for(lambda: 'IBA001' in shell('x400ctl aftn find text:TST101 || true'), 'the AFTN journal')
         wait_for(lambda: contents(shell)['queue'], 'the queue is loaded')
-        assert not missing(was['contents'], contents(shell))
+        assert not unintended(missing(was['contents'], contents(shell)))
         assert shell('x400ctl mailbox export Ann last --part 1').strip() == 'order'
 
         # Files that may have been processed since the backup are set aside.
@@ -110,5 +111,5 @@ def test_a_partial_backup_restores_the_services_and_is_known_as_partial(tmp_path
             shell(f'systemctl start {unit}')
         wait_for(lambda: 'IBA001' in shell('x400ctl aftn find text:TST101 || true'), 'the AFTN journal')
         wait_for(lambda: contents(shell)['queue'], 'the queue is loaded')
-        assert not missing(was['contents'], contents(shell))
+        assert not unintended(missing(was['contents'], contents(shell)))
         shell(f'x400-backup save {PARTIAL} services')  # This may replace only a partial backup.
