@@ -166,7 +166,8 @@ static bool is_remark(const struct impact *h, enum impact_kind kind,
     return kind == IMPACT_PARTNERS_BLOCKED || kind == IMPACT_BOUNCES_OFF_SITE;
 }
 
-static json_t *format_text(const struct conf_object *object, const char *format, va_list args)
+__attribute__((format(printf, 2, 0))) static json_t *format_text(const struct conf_object *object,
+                                                                 const char *format, va_list args)
 {
     json_t *text = json_vsprintf(format, args);
     json_t *whole = text ? json_sprintf("%s %s: %s", object->class_->name, conf_dn_leaf(object->dn),
