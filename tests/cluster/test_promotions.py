@@ -428,6 +428,55 @@ def test_all_nodes_stop_when_one_reaches_the_promoted_server_later(sites):
     sites.send(sites.second)
 
 
+def count_scouts(server):
+    return len(re.findall('authorized: .* scout', server.log.read_text()))
+
+
+def wait_for_two_rounds_of_the_scout(server):
+    """The start of the second round shows that the first has ended."""
+    before = count_scouts(server)
+    wait_for(lambda: count_scouts(server) >= before + 2, 'the scout', 60, every=0.2)
+
+
+def test_a_frozen_node_stays_frozen(sites):
+    """Its writer is disconnected only once, and it does not move even when its server stops."""
+    lab, first = sites.lab, sites.first
+    sites.new.set('log_connections', 'on')
+    rehearse_takeover(sites)
+    lab.start(sites.second)
+    wait_for(lambda: 'the database is superseded' in str(first.events(UNREACHABLE)), 'the refusal', every=0.2)
+    mark = "SELECT xmin FROM x400.meta WHERE name ~ '^superseded'"
+    marked = sites.old.sql(mark)
+    wait_for_two_rounds_of_the_scout(sites.new)
+    assert sites.old.sql(mark) == marked
+
+    sites.old.stop()
+    wait_for(lambda: 'Connection refused' in str(first.ask('status')['problems']), 'the node tries again')
+    assert not first.is_ready()
+    assert not re.search(f'authorized: .* writer {first.name}', sites.new.log.read_text())
+
+
+@pytest.mark.parametrize('is_rehearsed', [False, True], ids=['promoted', 'rehearsed'])
+def test_an_inquiry_supersedes_nothing(sites, is_rehearsed):
+    lab, first, second = sites.lab, sites.first, sites.second
+    sites.new.set('log_connections', 'on')
+    if is_rehearsed:
+        rehearse_takeover(sites)
+    else:
+        promote_beside_the_first_site(sites)
+    sites.send(first)
+    connections = "SELECT 1 FROM pg_stat_activity WHERE application_name ~ ' (writer|watcher) '"
+    wait_for(lambda: not sites.new.sql(connections), 'the server has noticed that no node is left')
+    second.start('--inquiry')
+    wait_for_two_rounds_of_the_scout(sites.new)
+    sites.send(first)
+    assert not is_marked(sites.old) and not is_marked(sites.new)
+
+    second.stop()
+    lab.start(second)
+    wait_for(lambda: is_marked(sites.old), 'a real takeover is still noticed', every=0.2)
+
+
 def test_a_promoted_server_that_no_node_has_used_supersedes_nothing(sites):
     sites.lab.create_site_on(sites.first)
     sites.catch_up()
@@ -438,14 +487,18 @@ def test_a_promoted_server_that_no_node_has_used_supersedes_nothing(sites):
     assert not is_marked(sites.old)
 
 
-def rehearse_takeover(sites):
-    """The first site keeps running, and cannot see that the second uses the promoted standby."""
-    lab = sites.lab
-    lab.start(sites.first)
+def promote_beside_the_first_site(sites):
+    sites.lab.start(sites.first)
     sites.catch_up()
     assert sites.new.sql('SELECT pg_promote()') == 't'
     store = json.loads(sites.second.config.read_text())['store']
     sites.second.configure(store=store.replace(HOSTS['db1'] + ',', ''))
+
+
+def rehearse_takeover(sites):
+    """The first site keeps running, and cannot see that the second uses the promoted standby."""
+    lab = sites.lab
+    promote_beside_the_first_site(sites)
     with lab.network.cut('db2', [sites.first.name]):
         lab.start(sites.second)
         sites.send(sites.second)

@@ -227,6 +227,7 @@ int storage_open(struct daemon *d)
     struct storage *s = &d->storage;
     const struct database_params database = {
         .limit = conf_int(&d->node, "database-limit") * 1024 * 1024,
+        .is_inquiry = d->inquiry,
         .history = make_history(d, s->history),
         .condition = on_condition,
         .ctx = d,

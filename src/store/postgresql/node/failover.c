@@ -118,6 +118,7 @@ int pg_connect(struct pg_connection *conn)
     _Static_assert(sizeof(roles) / sizeof(roles[0]) == PG_ROLES, "each has a name");
     struct engine_pg *e = conn->observer;
     const bool follows = !chooses(e, conn->role);
+    const struct pg_server *only = NULL;
     struct pg_server server;
     char name[128];
     bool wrong_server;
@@ -133,7 +134,11 @@ int pg_connect(struct pg_connection *conn)
     if (follows && !server.identity)
         return pg_fail(conn, X4_ELOST,
                        "the node has not found a database server with all required tables");
-    wrong_server = pg_open(conn, e->address, name, follows ? &server : NULL) == X4_OK && follows &&
+    if (follows)
+        only = &server;
+    else if (e->has_found_mark && *conn->server.port)
+        only = &conn->server;
+    wrong_server = pg_open(conn, e->address, name, only) == X4_OK && follows &&
                    conn->server.identity != server.identity;
     if (wrong_server)
         pg_drop(conn,

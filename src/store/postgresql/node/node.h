@@ -170,6 +170,7 @@ struct engine_pg {
     atomic_bool upkeep;              /* this node performs cluster-wide maintenance */
     atomic_bool wants_poll;
     atomic_bool has_marked_database;  /* The scout has found the database to be superseded. */
+    atomic_bool has_found_mark;       /* The writer must stay with its superseded server. */
     atomic_bool awaits_confirmations; /* see pg_review_unconfirmed() */
     _Atomic int64_t size, reusable;   /* octets of our files, and free octets within them */
 };

@@ -31,13 +31,16 @@ enum {
 /* Our database has been used after the time $3. Records since the start of this round ($4) do not
  * count, and neither do new connections, because a returning node has those too. */
 #define IS_USED_LATER                                                                              \
-    "(COALESCE(" PG_LAST_RECORD_BEFORE("$4") ", 0) > $3"                                           \
+    "(COALESCE(" PG_LAST_RECORD_BEFORE("LEAST($4, " PG_INQUIRY_SINCE ")") ", 0) > $3"              \
     " OR EXISTS (SELECT" FROM_WRITERS " AND EXTRACT(EPOCH FROM backend_start) * 1000 < $3))"
 /* $2 lists the branches that the other server has left behind. $3 is the time of its last use, or 0
  * if a node is connected to it. */
 #define IS_LEFT_BEHIND                                                                             \
     IS_NO_RECOVERY " AND " PG_LATEST_BRANCH " = ANY (encode($2, 'escape')::BIGINT[])"              \
     " AND ($3 = 0 OR NOT " IS_USED_LATER ")"
+/* Whatever an inquiry has stored is not a use of the database. $1 is INT64_MAX. */
+#define END_OF_USE       "LEAST($1, " PG_INQUIRY_SINCE ")"
+#define LAST_USED_BRANCH "(SELECT MAX(id) FROM " PG_BRANCHES " WHERE id < " END_OF_USE ")"
 /* clang-format on */
 
 static int can_read_branches(struct pg_connection *conn, int64_t *can_read)
@@ -107,8 +110,13 @@ int pg_refuse_if_superseded(struct pg_connection *conn)
 
     if (!rc && can_read)
         rc = refuse_if_known_branch_is_missing(conn);
-    if (!rc && can_read)
+    if (!rc && can_read) {
+        struct engine_pg *e = conn->observer;
+
         rc = refuse_if_marked(conn);
+        if (!rc || rc == X4_EDENIED)
+            e->has_found_mark = rc == X4_EDENIED;
+    }
     if (rc)
         pg_close(conn);
     return rc;
@@ -128,14 +136,15 @@ struct round {
 };
 
 /* The commit must not wait for a synchronous standby, which a former primary no longer has. Nodes
- * check for the mark only when their writers connect, so those connections are ended afterwards. */
+ * check for the mark only when their writers connect, so those connections are ended afterwards.
+ * That is done only once, because a writer that is ended during its check tries the next server. */
 static int mark_own_database(struct round *r, const union pg_value *values, int64_t *is_marked)
 {
     /* clang-format off */
     static const struct pg_statement mark = {"ibiib",
         "INSERT INTO meta SELECT '" MARK "' || encode($5, 'escape'), " PG_LATEST_BRANCH
         " WHERE " IS_LEFT_BEHIND " ON CONFLICT (name) DO UPDATE SET value = excluded.value"
-        " RETURNING 1"};
+        " WHERE meta.value <> excluded.value RETURNING 1"};
     static const struct pg_statement disconnect = {"",
         "SELECT pg_terminate_backend(pid)" FROM_WRITERS " AND usename = current_user"};
     /* clang-format on */
@@ -145,7 +154,7 @@ static int mark_own_database(struct round *r, const union pg_value *values, int6
     rc = pg_run_int(&r->own, &mark, values, is_marked);
     if (rc || !*is_marked)
         return rc;
-    r->engine->has_marked_database = true;
+    r->engine->has_marked_database = r->engine->has_found_mark = true;
     return pg_run(&r->own, &disconnect, NULL, NULL);
 }
 
@@ -179,9 +188,10 @@ static int visit(struct pg_connection *other)
 {
     /* clang-format off */
     static const struct pg_statement ask = {"i",
-        "SELECT array_agg(id)::TEXT, CASE WHEN EXISTS (SELECT" FROM_WRITERS ") THEN 0"
-        " ELSE GREATEST(" PG_LATEST_BRANCH ", " PG_LAST_RECORD_BEFORE("$1") ") END"
-        " FROM " PG_BRANCHES " WHERE id < " PG_LATEST_BRANCH};
+        "SELECT array_agg(id)::TEXT,"
+        " CASE WHEN " PG_INQUIRY_SINCE " IS NULL AND EXISTS (SELECT" FROM_WRITERS ") THEN 0"
+        " ELSE GREATEST(" LAST_USED_BRANCH ", " PG_LAST_RECORD_BEFORE(END_OF_USE) ") END"
+        " FROM " PG_BRANCHES " WHERE id < " LAST_USED_BRANCH};
     /* clang-format on */
     PGresult *rows = NULL;
     struct pg_row row;

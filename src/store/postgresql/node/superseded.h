@@ -10,8 +10,8 @@
  * A rehearsal of a takeover or restore also leaves a further branch. A server that no node is
  * connected to therefore supersedes nothing if our database has been used more recently.
  *
- * A node that finds the mark does not move to the other server. It has missed a takeover, so its
- * companion services would work on the current mail with their outdated state. */
+ * A running node that finds the mark does not move to another server, even if its own server stops.
+ * Its site has missed a takeover, and only an operator can decide what becomes of it. */
 #pragma once
 
 #include "store/postgresql/connection/connection.h"
