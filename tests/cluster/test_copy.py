@@ -89,6 +89,38 @@ def test_there_and_back_and_there_again(mta, database, tmp_path):
         database.sql('DROP SCHEMA x400 CASCADE')
 
 
+def test_the_original_is_refused_until_it_is_reinstated(mta, database, tmp_path):
+    before = shown(mta)
+    mta.stop()
+    for to, unused in (address_of(database), tmp_path / 'unused'), (tmp_path / 'second', tmp_path / 'spare'):
+        wait_unused(database)
+        original = use_store(mta, to)
+        assert mta.tool('--copy-from', original)[0] == 0
+        wait_unused(database)
+        use_store(mta, unused)
+        status, said = mta.tool('--copy-from', original)
+        assert status == CONFIG and 'has been replaced' in said
+
+        use_store(mta, original)
+        for options in ['-t'], []:
+            wait_unused(database)
+            status, said = mta.tool(*options)
+            assert status == CONFIG and 'has been replaced' in said and '--reinstate' in said, said
+        wait_unused(database)
+        assert len(mta.start('--inquiry').entries('bob')) == 2
+        mta.stop()
+        wait_unused(database)
+        assert mta.tool('--reinstate')[0] == 0
+        mta.start()
+        if original == address_of(database):
+            wait_ready(mta)
+        assert shown(mta) == before
+        status, said = mta.tool('--reinstate')
+        assert status == FAILED and 'stop x400d' in said
+        mta.stop()
+        use_store(mta, to)
+
+
 def test_two_databases_may_differ_in_what_their_names_do_not_show(mta, database):
     before = shown(mta)
     mta.stop()

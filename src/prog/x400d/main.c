@@ -22,7 +22,7 @@ static const char usage[] =
     "       x400d -c FILE --report-backup DIR | --report-takeover DIR\n"
     "       x400d -c FILE --users-of DIR\n"
     "       x400d -c FILE [--restore BACKUP [--force]] [--inquiry]\n"
-    "       x400d -c FILE --copy-from STORE\n"
+    "       x400d -c FILE --copy-from STORE | --reinstate\n"
     "       x400d --help | --version\n"
     "\n"
     "The X.400 message transfer agent.\n"
@@ -48,6 +48,7 @@ static const char usage[] =
     "      --copy-from STORE\n"
     "                     copy the store of a stopped MTA into the new store, verify\n"
     "                     the copy, and exit; STORE is a directory or a database URI\n"
+    "      --reinstate    allow a store that --copy-from has replaced to be used again\n"
     "  -h, --help         show this help\n"
     "  -V, --version      show the version\n"
     "\n"
@@ -61,7 +62,7 @@ struct arguments {
     const char *restore;
     const char *original;
     const char *verify, *compact_backup, *report_backup, *report_takeover, *users_of;
-    bool test, check, compact, list, inventory, force, inquiry;
+    bool test, check, compact, list, inventory, force, inquiry, reinstate;
 };
 
 static bool go_together(const struct arguments *args)
@@ -69,7 +70,7 @@ static bool go_together(const struct arguments *args)
     const int actions = args->test + args->check + args->compact + args->list + args->inventory +
                         !!args->verify + !!args->compact_backup + !!args->report_backup +
                         !!args->report_takeover + !!args->users_of + !!args->original +
-                        (args->restore || args->inquiry);
+                        args->reinstate + (args->restore || args->inquiry);
 
     return actions <= 1 && (args->restore || !args->force);
 }
@@ -96,6 +97,8 @@ static int act(struct daemon *d, const struct arguments *args)
         return backup_report_takeover(args->report_takeover);
     if (args->original)
         return copy_from(d, args->original);
+    if (args->reinstate)
+        return copy_reinstate(d);
     error = args->restore ? recovery_restore(d, args->restore, args->force) : X4_OK;
     if (error || (args->restore && !args->inquiry))
         return error;
@@ -121,6 +124,7 @@ int main(int argc, char **argv)
                     {"restore", .argument = &args.restore},
                     {"force", .flag = &args.force},
                     {"inquiry", .flag = &args.inquiry},
+                    {"reinstate", .flag = &args.reinstate},
                     {"copy-from", .argument = &args.original}},
     };
     struct daemon daemon;

@@ -64,7 +64,7 @@ int start_config_read_stored(struct daemon *d, struct store *store, struct direc
 {
     const struct directory *in_force = d->control ? mta_directory(d->mta) : NULL;
     struct conf_errors errors;
-    int error = copy_refuse_unfinished(d, store);
+    int error = copy_refuse_unusable(d, store);
 
     if (error)
         return error;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command x400d --copy-from, which moves a site's store to another place or engine. It opens a
  * stopped store and a new one, has store/copy fill and verify the new one, and tells the operator
- * how it went. It also keeps x400d from starting on an unfinished copy. */
+ * how it went. It also keeps x400d from starting on an unfinished copy or a replaced store. */
 #include "prog/x400d/store_copy.h"
 
 #include "base/error.h"
@@ -28,10 +28,26 @@ static const char *how_to_remove(const struct storage *s)
                  "schemas, recreate it with CREATE SCHEMA ... AUTHORIZATION ...)";
 }
 
-int copy_refuse_unfinished(struct daemon *d, struct store *store)
+static int refuse_replaced(struct daemon *d, struct store *store)
+{
+    const int error = store_check_not_replaced(store);
+
+    if (error == X4_ESTATE)
+        snprintf(
+            d->why, sizeof(d->why),
+            "the store has been replaced with --copy-from, and would send its queued mail "
+            "again; use the new store, or see --reinstate in x400d(8) if you have abandoned it");
+    else if (error)
+        snprintf(d->why, sizeof(d->why), "the store cannot be read: %s", x4_strerror(error));
+    return error == X4_ESTATE ? X4_ECONFIG : error;
+}
+
+int copy_refuse_unusable(struct daemon *d, struct store *store)
 {
     const int error = store_check_copy_finished(store);
 
+    if (!error && !d->inquiry)
+        return refuse_replaced(d, store);
     if (error == X4_ESTATE)
         snprintf(d->why, sizeof(d->why),
                  "the store is an incomplete copy; if --copy-from is no longer running, %s, and "
@@ -69,7 +85,7 @@ static int open_end(struct daemon *d, struct end *end, bool must_exist)
     if (error)
         recovery_fail(error, end->storage.name, d->why);
     if (error == X4_EBUSY)
-        recovery_fail(error, "nothing was copied", "stop x400d on all nodes first");
+        recovery_fail(error, "nothing was changed", "stop x400d on all nodes first");
     return error == X4_ECONFIG || !error ? error : X4_ESTATE;
 }
 
@@ -103,8 +119,7 @@ static int copy_between(const struct end *from, const struct end *to)
 
     if (!error) {
         printf("%s: copied from %s, and verified\n"
-               "Never start x400d on the original store again: its queued messages would be sent "
-               "twice.\n",
+               "The original store is now marked as replaced, and x400d will not start on it.\n",
                to->storage.name, from->storage.name);
         return X4_OK;
     }
@@ -129,7 +144,33 @@ static int check_log(const struct end *from)
     return recovery_fail(
         X4_EDAMAGED, from->storage.name,
         "the write-ahead log was damaged and commits were lost (see DAMAGE in x400d(8)); nothing "
-        "was copied. Run the command again to copy the remaining data");
+        "was copied. Run the command again to continue with the remaining data");
+}
+
+static int check_original(struct daemon *d, const struct end *from)
+{
+    const int error = refuse_replaced(d, from->store);
+
+    return error ? recovery_fail(error, from->storage.name, d->why) : check_log(from);
+}
+
+int copy_reinstate(struct daemon *d)
+{
+    struct end own = {d->storage, conf_str(&d->node, "store")};
+    int error = recovery_become_user(d);
+
+    if (!error)
+        error = open_end(d, &own, true);
+    if (error)
+        return error;
+    error = check_log(&own);
+    if (!error && (error = store_reinstate(own.store)) != X4_OK)
+        recovery_fail(error, own.storage.name, x4_strerror(error));
+    if (!error)
+        printf("%s: x400d can start on this store again. Remove the abandoned copy.\n",
+               own.storage.name);
+    store_close(&own.store);
+    return error;
 }
 
 int copy_from(struct daemon *d, const char *place)
@@ -154,7 +195,7 @@ int copy_from(struct daemon *d, const char *place)
     if (!error)
         error = open_end(d, &from, true);
     if (!error)
-        error = check_log(&from);
+        error = check_original(d, &from);
     if (!error)
         error = open_end(d, &to, false);
     if (!error)

@@ -2,7 +2,8 @@
 /* Copies one store into another: checks that the original is sound and the new store empty, copies
  * each table, reads it all back and compares. A copy takes many commits. So the first one marks the
  * new store as unfinished, which keeps every MTA from starting on it, and the last one removes the
- * mark. */
+ * mark. Before that, the original is marked as replaced, so that only one of the two can be used.
+ */
 #include "base/limits.h"
 #include "store/copy/table.h"
 #include "store/scan.h"
@@ -12,6 +13,9 @@
 
 #define MARK                                                                                       \
     ((struct store_note){SLICE_LIT(COPY_MARK_TOPIC), SLICE_LIT("copy"), INT64_MAX, SLICE_LIT("{}")})
+#define REPLACED                                                                                   \
+    ((struct store_note){SLICE_LIT("replaced-by-copy"), SLICE_LIT("copy"), INT64_MAX,              \
+                         SLICE_LIT("{}")})
 #define NODE_STARTED "a node was started on this store during the copy"
 
 /* Records a failure for the caller. With text NULL, the standard text of the error is used. */
@@ -39,13 +43,37 @@ static bool note_one(void *found, const struct store_note *note)
     return false;
 }
 
-int store_check_copy_finished(struct store *store)
+static int check_unmarked(struct store *store, const struct store_note *mark)
 {
     bool found = false;
     const int rc =
-        store_scan_notes(store, &(struct store_note_range){.topic = MARK.topic}, note_one, &found);
+        store_scan_notes(store, &(struct store_note_range){.topic = mark->topic}, note_one, &found);
 
     return !rc && found ? X4_ESTATE : rc;
+}
+
+static int remove_mark(struct store *store, const struct store_note *mark)
+{
+    struct store_txn *txn = store_begin(store);
+
+    if (txn)
+        store_delete_note(txn, mark->topic, mark->key);
+    return copy_commit(store, &txn);
+}
+
+int store_check_copy_finished(struct store *store)
+{
+    return check_unmarked(store, &MARK);
+}
+
+int store_check_not_replaced(struct store *store)
+{
+    return check_unmarked(store, &REPLACED);
+}
+
+int store_reinstate(struct store *store)
+{
+    return remove_mark(store, &REPLACED);
 }
 
 /* ---- before ---------------------------------------------------------------------------------- */
@@ -124,15 +152,6 @@ static int check_left_alone(struct store_copy *copy, struct store *store)
     return rc;
 }
 
-static int remove_mark(struct store_copy *copy)
-{
-    struct store_txn *txn = store_begin(copy->to);
-
-    if (txn)
-        store_delete_note(txn, MARK.topic, MARK.key);
-    return copy_commit(copy->to, &txn);
-}
-
 /* Marks the new store as unfinished, and makes its future ids higher than all ids of the original.
  * A node that has joined the new store before the mark was set has found it empty, and is serving.
  * Then the copy is given up and the mark removed: the node would send what is copied, and mail that
@@ -157,7 +176,7 @@ static int begin(struct store_copy *copy)
     if (rc)
         return rc;
     rc = check_left_alone(copy, copy->to);
-    if (rc == X4_EBUSY && remove_mark(copy) == X4_OK)
+    if (rc == X4_EBUSY && remove_mark(copy->to, &MARK) == X4_OK)
         copy->has_begun = false;
     return rc;
 }
@@ -224,6 +243,15 @@ static int check_sound(struct store_copy *copy, struct store *store)
     return fail(copy, store, rc == X4_EIO ? X4_EDAMAGED : rc, *text ? text : NULL);
 }
 
+static int mark_as_replaced(struct store_copy *copy)
+{
+    struct store_txn *txn = store_begin(copy->from);
+
+    if (txn)
+        store_put_note(txn, &REPLACED);
+    return fail_to_write(copy, copy->from, copy_commit(copy->from, &txn));
+}
+
 int store_copy(struct store_copy *copy)
 {
     int rc = check_finished(copy, copy->from);
@@ -242,5 +270,7 @@ int store_copy(struct store_copy *copy)
         rc = check_sound(copy, copy->to);
     if (!rc)
         rc = check_left_alone(copy, copy->from);
-    return rc ? rc : fail_to_write(copy, copy->to, remove_mark(copy));
+    if (!rc)
+        rc = mark_as_replaced(copy);
+    return rc ? rc : fail_to_write(copy, copy->to, remove_mark(copy->to, &MARK));
 }

@@ -4,8 +4,8 @@
  *
  * Ids and the numbers of events and tracking records are preserved, so clients can continue from
  * their last position. Rows that only describe running nodes are not copied. No node may use either
- * store during the copy, and no node starts on an unfinished copy. Copying runs synchronously on
- * the caller's thread. Read copy.c first. */
+ * store during the copy, and no node starts on an unfinished copy or on the original of a finished
+ * one. Copying runs synchronously on the caller's thread. Read copy.c first. */
 #pragma once
 
 #include "store/store.h"
@@ -42,3 +42,7 @@ struct store_copy {
 int store_copy(struct store_copy *copy);
 /* X4_ESTATE: the store is a copy that has not been completed, so no MTA may run on it. */
 int store_check_copy_finished(struct store *store);
+/* X4_ESTATE: the store has been copied, and would send the queued mail of its copy again. */
+int store_check_not_replaced(struct store *store);
+/* Lets an MTA run on a replaced store again. The store must be open as for store_copy(). */
+int store_reinstate(struct store *store);
