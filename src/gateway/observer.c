@@ -9,7 +9,6 @@
 
 #include "api/client/client.h"
 #include "base/json.h"
-#include "daemon/daemon.h"
 #include "gateway/core/connection.h"
 #include "gateway/core/node.h"
 #include "gateway/core/observations.h"
@@ -30,6 +29,7 @@ enum {
     BODY_MAX = 16 * MIB,
     HTTP_OK = 200,
     HTTP_BAD_REQUEST = 400,
+    HTTP_FORBIDDEN = 403,
     HTTP_NOT_FOUND = 404,
 };
 
@@ -46,6 +46,13 @@ static unsigned call_api(struct observer *o, const char *target, json_t *body)
 
     if (body && result.status == HTTP_OK)
         health_apply_answer(o->gateway->health, answer);
+    /* An x400d that denies all reports, or is too old for them, cannot refuse a copy either. */
+    if (body ? result.status == HTTP_OK : result.status == HTTP_NOT_FOUND)
+        applicant_admit(&o->applicant);
+    else if (result.status == HTTP_FORBIDDEN)
+        applicant_admit(&o->applicant);
+    else if (strcmp(result.error, "exists") == 0)
+        applicant_refuse(&o->applicant, result.why);
     json_decref(answer);
     return result.status;
 }
@@ -85,8 +92,7 @@ static json_t *describe_addresses(const struct observer *o)
 static json_t *describe(const struct observer *o)
 {
     const struct gateway *g = o->gateway;
-    struct why why;
-    struct settings *s = in_force_get(g, &why);
+    struct settings *s = in_force_get_for_report(g);
     json_t *state =
         json_pack("{s:s, s:s, s:s, s:s*, s:s*, s:I, s:b}", "program", g->program->name, "version",
                   g->program->version, "mta-name", conf_str(&g->node, "mta-name"), "object",
@@ -124,6 +130,7 @@ static unsigned post(struct observer *o)
     if (!o->batch)
         o->batch = observations_take(o->gateway->observations);
     json_object_set_new(o->batch, "gateway", describe(o));
+    json_object_set(o->batch, "instance", o->applicant.instance);
     status = o->batch ? call_api(o, "/v1/observations", o->batch) : 0;
     /* Discard a batch that is too large or invalid, because it would block all later batches. */
     if (status == HTTP_OK || status == HTTP_BAD_REQUEST ||
@@ -136,7 +143,7 @@ static unsigned post(struct observer *o)
 /* Returns how long to wait before the next call, even if something new is observed. */
 static int64_t tell(struct observer *o)
 {
-    enum { DENIED_MS = HOUR_MS, HTTP_FORBIDDEN = 403 };
+    enum { DENIED_MS = HOUR_MS };
     unsigned status;
 
     o->is_heard &= observations_mta_is_available(o->gateway->observations);
@@ -152,21 +159,23 @@ static int64_t tell(struct observer *o)
     return o->is_heard ? REST_MS : RETRY_MS;
 }
 
+void observer_begin(struct observer *o)
+{
+    assert(o->gateway->observations);
+    o->started_ms = clock_wall_ms();
+    o->connection = api_connection_new();
+    applicant_begin(&o->applicant, o->gateway);
+    o->first_delay_ms = tell(o);
+    applicant_continue_unanswered(&o->applicant);
+}
+
 void *observer_report_thread(void *ctx)
 {
     struct observer *o = ctx;
     const struct gateway *g = o->gateway;
     int64_t heartbeat_at = clock_ms() + HEARTBEAT_MS;
-    int64_t delay_ms;
+    int64_t delay_ms = o->first_delay_ms;
 
-    assert(g->observations);
-    o->started_ms = clock_wall_ms();
-    o->connection = api_connection_new();
-    /* x400d rejects commands for a gateway that it last saw stopped. Report to x400d before
-     * signalling readiness, so that a command directly after "systemctl start" succeeds. Startup
-     * continues even if the report fails. */
-    delay_ms = tell(o);
-    daemon_notify_ready();
     while (connection_is_quiet(g->stop, clock_ms() + delay_ms)) {
         if (o->is_heard && clock_ms() < heartbeat_at && !observations_have_changed(g->observations))
             continue;
@@ -238,4 +247,5 @@ void observer_finish(struct observer *o)
     }
     api_connection_free(&o->connection);
     json_decref(o->batch);
+    json_decref(o->applicant.instance);
 }

@@ -3,6 +3,7 @@
  * uses it. */
 #pragma once
 
+#include "gateway/applicant.h"
 #include "gateway/gateway.h"
 #include "os/path_watch/path_watch.h"
 
@@ -13,6 +14,8 @@ struct observer {
     struct api_connection *connection;
     atomic_bool interrupted; /* Set to cancel a request that is waiting for x400d. */
     int64_t started_ms;
+    int64_t first_delay_ms; /* from the first report until the second */
+    struct applicant applicant;
     bool is_stopping;
     bool is_heard; /* x400d accepts observations, and has answered the last request. */
     /* The batch that x400d has not confirmed yet. It is resent unchanged, and x400d detects a
@@ -22,8 +25,10 @@ struct observer {
     const struct conf_listener *addresses[GATEWAY_LISTENERS + 1]; /* for each listener; or NULL */
 };
 
-/* The two thread functions, which run until g->stop becomes readable. g->observations must be
- * set. */
+/* Sends the first report. Call it before any thread passes mail, so that a gateway which x400d
+ * admits never defers any. g->observations must be set. */
+void observer_begin(struct observer *observer);
+/* The two thread functions, which run until g->stop becomes readable. */
 void *observer_report_thread(void *observer);
 void *observer_check_thread(void *observer);
 /* Reports the shutdown to x400d and frees the observer's resources. Call it after both threads have

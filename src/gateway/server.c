@@ -63,6 +63,7 @@ struct server {
     size_t thread_count;
     struct observer observer;
     atomic_bool reload;
+    _Atomic int admission;
 };
 
 /* ---- threads --------------------------------------------------------------------------------- */
@@ -259,9 +260,15 @@ static int start(struct server *s, struct why *why)
         return why_no_memory(why);
     if (g->program->started)
         g->program->started(g);
-    /* Otherwise the observer does this, after its first report to x400d. */
-    if (!g->observations)
-        daemon_notify_ready();
+    /* x400d rejects commands for a gateway that it last saw stopped. Report to x400d before
+     * signalling readiness, so that a command directly after "systemctl start" succeeds. Startup
+     * continues even if the report fails. */
+    if (g->observations) {
+        /* Until now, the program could use its settings to prepare its own state. */
+        g->admission = &s->admission;
+        observer_begin(&s->observer);
+    }
+    daemon_notify_ready();
     return X4_OK;
 }
 
@@ -331,5 +338,6 @@ int gateway_run(struct gateway *g, const struct gateway_listener *listeners, str
         stop(&s, error);
     for (size_t i = 0; i < s.count; i++)
         path_watch_free(&s.observer.sockets[i]);
+    g->admission = NULL;
     return error;
 }

@@ -508,6 +508,9 @@ EVENT(GATEWAY_NO_POLICY, 20507, WARNING, CONFIG,
 EVENT(GATEWAY_TLS_FAILED, 20508, WARNING, SECURITY,
       "TLS between the gateway and {peer} failed ({direction}; check: {check}): {detail}",
       "Mail remains queued and is not sent unencrypted. Compare the tls setting at both ends, and check the MTA's certificate against trust-anchors, remote-certificate-name or remote-certificates in the gateway's node configuration file.")
+EVENT(GATEWAY_NOT_ADMITTED, 20509, WARNING, CONFIG,
+      "the gateway passes no mail: {detail}",
+      "x400d serves only one copy of each gateway. Start x400d on this host, or stop the copy that is not wanted.")
 EVENT(GATEWAY_TO_X400, 20510, INFO, X400,
       "{mts-id}: relayed from <{sender}> to X.400 (recipients: {recipients}, {size} bytes)", "")
 EVENT(GATEWAY_MAIL_REFUSED, 20511, INFO, X400,

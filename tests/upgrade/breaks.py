@@ -41,6 +41,8 @@ BREAKS = {
     'The default of `connect-from` is `public-address`': [('classes', 'connect-from/default')],
     'A connector keeps the source address that its partner has accepted': [],
     'Older connectors get the defaults of `body-parts` and `keep-order`': [],
+    'A second copy of a gateway or of drop folders stays refused': [],
+    'A store that has been copied is refused': [],
 }
 
 

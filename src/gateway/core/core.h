@@ -31,6 +31,7 @@ struct gateway {
     struct p1_pool *pool;
     struct observations *observations; /* pending status reports for x400d; NULL if `api` is NULL */
     struct gateway_health *health;     /* likewise */
+    _Atomic int *admission;            /* an enum admission (admission.h); likewise */
     int stop; /* This descriptor becomes readable when the gateway is to stop. */
     /* Becomes readable a few seconds later. It ends the waits that precede a transfer, such as a
      * login. A transfer itself gets more time, because aborting it could cause a duplicate. */

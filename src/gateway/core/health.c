@@ -6,6 +6,7 @@
 #include "base/flow.h"
 #include "base/hash.h"
 #include "base/probation.h"
+#include "gateway/core/admission.h"
 
 #include <stdatomic.h>
 #include <stdio.h>
@@ -148,7 +149,8 @@ static void track_other_side(struct gateway_health *h, int error, const struct w
 void observe_check(const struct gateway *g, enum gateway_check check, int error,
                    const struct why *why)
 {
-    struct gateway_health *h = lock(g);
+    /* Otherwise the first accepted report would have faults that only the wait has caused. */
+    struct gateway_health *h = admission_check(g, NULL) ? NULL : lock(g);
 
     if (!h)
         return;

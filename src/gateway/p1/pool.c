@@ -3,6 +3,7 @@
  * opens an association when one is needed, and releases those that are idle. */
 #include "gateway/p1/p1.h"
 
+#include "gateway/core/admission.h"
 #include "gateway/core/node.h"
 #include "gateway/core/observations.h"
 #include "gateway/p1/association.h"
@@ -172,6 +173,8 @@ static struct slot *take_open(struct p1_pool *pool, int64_t deadline, struct why
 {
     struct slot *slot;
 
+    if (admission_check(pool->gateway, why))
+        return NULL;
     why_set(why, X4_EBUSY, "all connections are busy with other messages");
     for (bool may_call = true; (slot = take(pool, may_call, deadline)); may_call = false) {
         /* Input on an idle association means that the MTA has ended it. */

@@ -6,6 +6,7 @@
 
 #include "base/heap.h"
 #include "base/json.h"
+#include "gateway/core/admission.h"
 #include "gateway/core/observations.h"
 #include "gateway/settings/api.h"
 #include "gateway/state/state.h"
@@ -24,7 +25,7 @@ struct in_force {
     struct why logged;       /* the present problem, so that it is logged only once */
 };
 
-struct settings *in_force_get(const struct gateway *g, struct why *why)
+struct settings *in_force_get_for_report(const struct gateway *g)
 {
     struct settings *s;
 
@@ -33,10 +34,19 @@ struct settings *in_force_get(const struct gateway *g, struct why *why)
     if (s)
         s->refs++;
     pthread_mutex_unlock(&g->in_force->lock);
+    return s;
+}
+
+struct settings *in_force_get(const struct gateway *g, struct why *why)
+{
+    struct settings *s = in_force_get_for_report(g);
+
     if (!s)
         *why = (struct why){"the gateway has not received its settings from x400d; see the "
                             "gateway's log for details",
                             FAULT_NO_SETTINGS};
+    else if (admission_check(g, why))
+        settings_unref(&s);
     return s;
 }
 
@@ -44,6 +54,8 @@ json_t *in_force_restore(const struct gateway *g)
 {
     json_t *copy;
 
+    if (admission_check(g, NULL))
+        return NULL;
     pthread_mutex_lock(&g->in_force->lock);
     copy = json_deep_copy(g->in_force->restore);
     pthread_mutex_unlock(&g->in_force->lock);

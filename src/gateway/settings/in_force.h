@@ -14,8 +14,10 @@ void in_force_close(struct in_force **in_force);
  * even if they come from a local file. It uses the database, so call it outside a transaction. */
 void in_force_renew(const struct gateway *g, bool reload);
 /* Returns the current settings, to be released with settings_unref(). Returns NULL if there are
- * none, in which case mail must be deferred. */
+ * none or the gateway is not admitted (core/admission.h), in which case mail must be deferred. */
 struct settings *in_force_get(const struct gateway *g, struct why *why);
+/* Likewise, but also for a gateway that is not admitted, which must still identify itself. */
+struct settings *in_force_get_for_report(const struct gateway *g);
 /* Returns a new object with "started-ms" and "lost-span" from x400d's latest status, or NULL if
- * x400d is unreachable. */
+ * x400d is unreachable or has not admitted the gateway. */
 json_t *in_force_restore(const struct gateway *g);

@@ -116,6 +116,8 @@ const struct rule policy_rules[] = {
         ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
     {"swim-standby", EACH_GATEWAY, swim_uses_standby,
         ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
+    {"second-copy", EACH_COPY, service_has_copy,
+        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"folders-stopped", EACH_DROP, drop_is_silent,
         ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, OUTBOUND,   ATTENTION_STOPPED},
     {"folders-stopped", EACH_DROP_FAULT, drop_is_stopped,

@@ -24,6 +24,7 @@ enum scope {
     EACH_GATEWAY_FAULT,
     EACH_DROP,
     EACH_DROP_FAULT,
+    EACH_COPY,
     THIS_NODE,
     EACH_NODE,
     EACH_CRASH,

@@ -6,11 +6,11 @@
  * be read first, stores them. state.c derives a gateway's state from its reports and from
  * connection tests, and faults.c lists its faults. records.c converts the reports to events and
  * tracking records, and describe.c generates the status texts. relay.c forwards the control
- * position's requests to an AFTN gateway.
+ * position's requests to an AFTN gateway. instances.c refuses a second copy of a service.
  *
  * Everything runs on the event loop. In a cluster, each node publishes its information about
- * gateways, so any node can answer for all of them. The module's only effect on mail is that
- * routing avoids a gateway which reports a link on probation. */
+ * gateways, so any node can answer for all of them. Routing avoids a gateway that reports a link on
+ * probation. */
 #pragma once
 
 #include "base/service_fault.h"
@@ -22,6 +22,8 @@ struct gateways *gateways_new(struct control *c);
 /* Returns the latest DropObservations for each mailbox that a companion service serves. Adds the
  * members "object", "program" and "unit", and "missed" if the service has stopped reporting. */
 json_t *programs_agents(struct control *c);
+/* Returns {object, host, text} for each refused copy of a service that is still running. */
+json_t *programs_copies(struct control *c);
 /* Returns the latest status report of each of this node's web consoles, with "missed" if the
  * console has stopped reporting. */
 json_t *programs_consoles(struct control *c);

@@ -61,6 +61,7 @@ enum heard_kind {
     HEARD_AGENTS,     /* keyed by the report's "folders" member */
     HEARD_GATEWAYS,   /* keyed by DN: {node, told, unreached} as of the last report */
     HEARD_DISMISSALS, /* keyed by DN or FIRST_CONSOLE: when the alert was last dismissed */
+    HEARD_INSTANCES,  /* see instances.c */
     HEARD_CONSOLES,   /* keyed by node and certificate; the report is in the member "gist" */
     HEARD_FAULTS,     /* keyed by DN: the observation of a stopped or blocked gateway */
     HEARD_KINDS,
@@ -130,6 +131,23 @@ void observations_refresh(struct gateways *all);
 bool observation_is_overdue(const struct gateways *all, const json_t *report);
 void observations_mark_if_overdue(struct gateways *all, enum heard_kind kind, const char *key,
                                   json_t *report);
+
+/* ---- instances.c ----------------------------------------------------------------------------- */
+
+struct instance_report {
+    const struct conf_object *service; /* a gateway, or a mailbox with drop folders */
+    json_t *instance;                  /* a ServiceInstance */
+    int64_t valid_s;                   /* 0 if the service is stopping */
+    bool is_taken; /* The caller will refuse the report, so the instance must not become current. */
+};
+
+/* `instance` is the member of a report. It is NULL for a service of release 0.8. */
+bool instance_is_valid(json_t *instance);
+/* Records the report. Returns false after an error reply if another instance is the current one. */
+bool instance_admit(struct gateways *all, const struct instance_report *report,
+                    struct admin_reply *reply);
+/* Returns true if a refused copy of the service is running. */
+bool instance_has_copy(const struct gateways *all, const struct conf_object *service);
 
 /* ---- consoles.c ------------------------------------------------------------------------------ */
 

@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
+#include "mta/active/active.h"
 #include "mta/requeue/diversion.h"
 #include "store/shared.h"
 
@@ -16,6 +17,7 @@
 enum {
     TICK_MS = SECOND_MS,
     DESCRIPTION_MAX = 64 * KIB,
+    TAKEOVER_S = 30, /* A copy may replace a gateway that has not reported for this long. */
 };
 
 struct known_gateway *gateway_find(const struct gateways *all, const char *dn)
@@ -456,6 +458,23 @@ static void accept_report(struct gateways *all, struct known_gateway *k, json_t 
     k->serial = serial;
 }
 
+static bool admit_instance(struct gateways *all, const struct known_gateway *k, const json_t *body,
+                           struct admin_reply *reply)
+{
+    const struct mta_queue *queue = gateway_queue(all->task.c, k);
+    const bool is_stopping = x4_json_flag(json_object_get(body, "gateway"), "stopping");
+    const struct instance_report report = {directory_find(mta_directory(all->task.c->p.mta), k->dn),
+                                           json_object_get(body, "instance"),
+                                           is_stopping ? 0 : TAKEOVER_S};
+
+    if (report.instance && !instance_admit(all, &report, reply))
+        return false;
+    /* A connector to a loopback address leads the node on the copy's host to the copy. */
+    if (queue && instance_has_copy(all, report.service))
+        mta_want_queue(all->task.c->p.mta, queue, true);
+    return true;
+}
+
 void gateway_receive_report(struct gateways *all, const json_t *body, struct admin_reply *reply)
 {
     json_t *given = json_object_get(body, "gateway");
@@ -466,6 +485,8 @@ void gateway_receive_report(struct gateways *all, const json_t *body, struct adm
 
     if (fault) {
         admin_reply_error(reply, X4_EINVAL, "%s", fault);
+    } else if (!instance_is_valid(json_object_get(body, "instance"))) {
+        admin_reply_error(reply, X4_EINVAL, "instance: must be a ServiceInstance");
     } else if (!k) {
         admin_reply_error(reply, X4_ENOTFOUND, "gateway not found in the configuration");
     } else if (kinds && !(kinds & k->program->rights)) {
@@ -475,7 +496,7 @@ void gateway_receive_report(struct gateways *all, const json_t *body, struct adm
     } else if (control_commits_wait(all->task.c)) {
         /* The gateway buffers a limited number of records and sends them again. */
         admin_reply_error(reply, X4_EAGAIN, "the database is not responding");
-    } else {
+    } else if (admit_instance(all, k, body, reply)) {
         const json_t *dismissal = json_object_get(all->heard[HEARD_DISMISSALS], k->dn);
 
         accept_report(all, k, reported, body);

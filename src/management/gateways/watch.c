@@ -32,11 +32,10 @@ enum {
 };
 
 /* Nodes of release 0.3.0 also read and write the first two topics. */
-static const char *const topics[HEARD_KINDS] = {[HEARD_FAULTS] = "gateway-trouble",
-                                                [HEARD_AGENTS] = "drop-folders",
-                                                [HEARD_GATEWAYS] = "gateway-observation",
-                                                [HEARD_DISMISSALS] = "gateway-dismissal",
-                                                [HEARD_CONSOLES] = "console-observation"};
+static const char *const topics[HEARD_KINDS] = {
+    [HEARD_FAULTS] = "gateway-trouble",       [HEARD_AGENTS] = "drop-folders",
+    [HEARD_GATEWAYS] = "gateway-observation", [HEARD_DISMISSALS] = "gateway-dismissal",
+    [HEARD_INSTANCES] = "service-instance",   [HEARD_CONSOLES] = "console-observation"};
 
 static int64_t wall_ms(const struct gateways *all)
 {
@@ -284,9 +283,9 @@ static void keep_previous_faults(json_t *report, const json_t *last)
                                              "look", x4_json_text(last, "look")));
 }
 
-/* Records an agent's report. If another agent serves the mailbox with different folders, sends an
- * error reply and returns false, because mail would be split between the agents and partly
- * duplicated. */
+/* Records an agent's report. If another agent serves the mailbox, sends an error reply and returns
+ * false, because mail would be split between the agents and partly duplicated. The identifier of
+ * the folders is all that release 0.8 reports or stores, but a copy has the same one. */
 static bool accept_agent_report(struct gateways *all, const struct conf_object *mailbox,
                                 json_t *report, struct admin_reply *reply)
 {
@@ -295,7 +294,13 @@ static bool accept_agent_report(struct gateways *all, const struct conf_object *
     const char *folders = x4_json_text_or(report, "folders", "");
     const bool is_free = strcmp(x4_json_text_or(last, "folders", folders), folders) == 0 ||
                          observation_is_overdue(all, last);
+    const struct instance_report instance = {mailbox, json_object_get(report, "instance"),
+                                             x4_json_int(report, "valid-s"), !is_free};
 
+    if (instance.instance && !instance_admit(all, &instance, reply)) {
+        json_decref(current);
+        return false;
+    }
     json_object_set_new(report, "address", json_string(conf_recipient_address(mailbox)));
     json_object_set_new(report, "synchronous",
                         json_boolean(store_has_condition(control_store(all->task.c),
@@ -331,6 +336,8 @@ static bool parse_agent_report(json_t *body, const char **mailbox, const char **
     if (*valid_s < 0 || *valid_s > VALID_MAX_S)
         return false;
     if (slice_str(*folders).len > FOLDERS_MAX)
+        return false;
+    if (!instance_is_valid(json_object_get(body, "instance")))
         return false;
     return json_dumpb(body, NULL, 0, JSON_COMPACT) <= AGENT_OBSERVATION_MAX;
 }
@@ -416,9 +423,9 @@ static void receive_agent_report(struct gateways *all, json_t *body, struct admi
         return;
     }
     if (!parse_agent_report(body, &name, &folders, &valid_s)) {
-        admin_reply_error(
-            reply, X4_EINVAL,
-            "invalid request: expected drop-mailbox, folders, valid-s, faults, stuck and look");
+        admin_reply_error(reply, X4_EINVAL,
+                          "invalid request: expected drop-mailbox, folders, instance, valid-s, "
+                          "faults, stuck and look");
         return;
     }
     mailbox = find_mailbox(all, name, reply);

@@ -285,8 +285,8 @@ def test_names_from_outside_stay_in_the_folder(mta, drop, tmp_path):
         assert re.fullmatch(rf'\d{{8}}T\d{{6}}Z-\d+-00[23]-{expected}', file)
     records = 'seen', 'received'
     left = [p.name for p in drop.folders.rglob('*') if p.is_file() and p.parent.name not in records]
-    assert sorted(left) == ['.health', 'clock', 'end-of-run', 'identity', 'kept-without-limit', 'lock',
-                            'mailbox']
+    assert sorted(left) == ['.health', 'clock', 'end-of-run', 'identity', 'instance', 'kept-without-limit',
+                            'lock', 'mailbox']
 
 
 def test_a_folder_that_is_a_link_holds_up_only_its_own_mail(mta, drop, tmp_path):
@@ -310,8 +310,10 @@ def test_it_outlasts_x400d_is_alone_and_is_missed(mta, drop):
         mta.start()
         wait_for(lambda: drop.states('bob') == ['delivered'], 'it is sent')
         assert 'another x400drop process is using' in drop.run('--once')[1]
-        assert 'with different folders' in other.run('--once')[1]
+        assert f'ann is served by {drop.folders} on ' in other.run('--once')[1]
     assert 'is not running' in problems(mta.restart())['folders-stopped']
+    assert 'is refused as a second copy' in other.run('--once')[1]
+    (other.folders / '.work/instance').unlink()
     other.once()
     assert not problems(mta)
 

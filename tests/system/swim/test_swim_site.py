@@ -282,10 +282,10 @@ def test_another_host_continues_with_the_state(swim, world):
     assert x.broker.depths()[SOURCE] == 1
     send(x, 'MEANWHILE')
 
-    keys = {'lmtp': None, **x.broker.node_keys()}
+    keys = {'lmtp': None, 'state': str(old.state), **x.broker.node_keys()}  # Both hosts use the same path.
     x.gateway = SwimGateway(x.gate, world.directory / 'standby', x.mta, keys)
     world.mtas[0] = x.gateway
-    shutil.copytree(old.state, x.gateway.state)
+    shutil.copytree(old.state.rename(old.directory / 'original'), old.state)
     x.gateway.start().wait_event(CONFIGURED)
     publish(x, 'AFTERWARDS')
     x.mta.wait_messages(TOWER, 2)

@@ -89,8 +89,25 @@ declare namespace Api {
     flows?: ProgramFlows;
   }
 
+  /**
+   * Identifies a copy of a gateway or of drop folders. x400d accepts the reports of only one copy,
+   * and answers the others with the error `exists`.
+   */
+  interface ServiceInstance {
+    /** Differs in each copy of the directory, but not on a cloned or replicated disk. */
+    id: string;
+    /** Differs after each start of the service. */
+    run: string;
+    host: string;
+    /** The service's state directory or top folder. */
+    directory: string;
+    /** The file in that directory from which `id` is derived. */
+    marker: string;
+  }
+
   interface GatewayObservations {
     gateway: ObservedGateway;
+    instance?: ServiceInstance;
     /**
      * A serial number that increases while the gateway is running. Retransmitted events and replies
      * keep their original number.

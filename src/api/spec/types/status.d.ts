@@ -277,6 +277,7 @@ declare namespace Api {
      * A unique identifier for the set of folders. If absent, the request only checks the mailbox.
      */
     folders?: string;
+    instance?: ServiceInstance;
     /** The device number of the file system that holds the folders, or 0 if it is not known. */
     device?: Integer;
     /** The maximum number of seconds until the next status report, or 0 if x400drop is stopping. */

@@ -141,6 +141,15 @@ static void test_drops(struct subject s)
     }
 }
 
+static void test_copies(struct subject s)
+{
+    json_t *copies = programs_copies(s.c);
+
+    for (size_t i = 0; (s.copy = json_array_get(copies, i)) != NULL; i++)
+        test_rules(&s, EACH_COPY);
+    json_decref(copies);
+}
+
 static void test_gateway(struct subject s)
 {
     JSON_FOR(fault, json_object_get(s.gateway, "faults")) {
@@ -220,6 +229,7 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
     for (size_t i = 0; (s.gateway = json_array_get(gateways, i)) != NULL; i++)
         test_gateway(s);
     test_drops(s);
+    test_copies(s);
     for (size_t i = 0; (s.token = json_array_get(tokens_in_use(c), i)) != NULL; i++)
         test_rules(&s, EACH_TOKEN);
     test_incidents(s);

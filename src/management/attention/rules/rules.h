@@ -47,6 +47,7 @@ struct subject {
     const json_t *drop;                 /* EACH_DROP: the last report of an x400drop */
     const json_t *drops;                /* every scope: the list of these reports */
     const json_t *drop_fault;           /* EACH_DROP_FAULT: a ServiceFault of `drop` */
+    const json_t *copy;                 /* EACH_COPY: an element of programs_copies() */
     const json_t *node;                 /* EACH_NODE: a value of the API type ClusterNode */
     const json_t *failure;       /* EACH_CRASH, EACH_MISSING_HOST, EACH_UNROUTED: entry `name` */
     const struct mta_flow *flow; /* EACH_FLOW: a failing flow that is not a connector's */
@@ -176,6 +177,7 @@ rule_fn gateway_is_stopped, gateway_is_blocked, aftn_has_alarm, aftn_holds_distr
     gateway_certificate_expired, gateway_certificate_is_due, gateway_is_on_loopback,
     gateway_is_silent, gateway_is_outdated, drop_is_silent, drop_is_stopped, drop_has_warning;
 rule_fn swim_lacks_address_kinds, swim_uses_standby;
+rule_fn service_has_copy;
 rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, cannot_send,
     is_out_of_schedule, connector_is_closed, is_paused_after_failure, mail_is_late, expires_soon,
     has_backlog, message_overtaken, held_long, held_long_by_rule, distress_held_by_rule;

@@ -8,6 +8,7 @@
  * the missing ACK, or because its files are not collected. */
 #include "prog/x400aftn/channel/internal.h"
 
+#include "gateway/core/admission.h"
 #include "gateway/state/pack.h"
 #include "prog/x400aftn/channel/acknowledger.h"
 
@@ -215,7 +216,8 @@ static void forget_file(struct receiver *v)
 static void close_link(struct receiver *v, const struct why *problem)
 {
     struct channel *c = v->channel;
-    const bool is_deliberate = c->is_closing || journal_head(c->journal).is_closed;
+    const bool is_deliberate =
+        c->is_closing || journal_head(c->journal).is_closed || admission_check(c->gateway, NULL);
 
     acknowledger_wait(&v->acknowledger);
     if (problem)
@@ -289,11 +291,14 @@ static void poll_link(struct receiver *v)
 {
     struct channel *c = v->channel;
     const bool is_closed = journal_head(c->journal).is_closed;
-    bool is_open_due;
     struct why why;
+    const bool is_admitted = admission_check(c->gateway, &why) == X4_OK;
+    bool is_open_due;
 
     if (is_closed)
         channel_set_state(c, CHANNEL_IS_CLOSED);
+    else if (!is_admitted)
+        channel_set_state(c, &why);
     if (v->is_open && !channel_status(c).is_up)
         close_link(v, NULL);
     else if (v->is_open && read_link(v, &why))
@@ -301,7 +306,7 @@ static void poll_link(struct receiver *v)
     if (v->is_open)
         return;
     is_open_due = c->call >= 0 || clock_ms() >= v->open_at;
-    if (!is_closed && !v->waiting.len && is_open_due)
+    if (!is_closed && is_admitted && !v->waiting.len && is_open_due)
         open_link(v);
     else
         channel_wait(c, -1, 0, CHANNEL_TICK_MS);
@@ -343,7 +348,8 @@ void channel_keep_receiving(struct channel *c)
         poll_link(&v);
         if (c->in_flight.is_polled && clock_ms() >= v.confirm_at)
             poll_acknowledgements(&v);
-        if (clock_ms() >= v.tick_at)
+        /* The centre is not silent while we keep it away. */
+        if (clock_ms() >= v.tick_at && admission_check(c->gateway, NULL) == X4_OK)
             tick(&v);
         if (!v.has_failed)
             take_waiting(&v);

@@ -4,6 +4,7 @@
 
 #include "base/throttle.h"
 #include "base/units.h"
+#include "gateway/core/admission.h"
 #include "gateway/core/node.h"
 #include "io/server_socket.h"
 #include "os/net/dead_peer.h"
@@ -71,10 +72,12 @@ static void log_refusal(struct channel *c, const struct io_addr *caller)
 
 void channel_accept(struct channel *c, int fd)
 {
+    const bool takes_calls =
+        !journal_head(c->journal).is_closed && admission_check(c->gateway, NULL) == X4_OK;
     struct io_addr caller;
     socklen_t len = sizeof(caller.u);
 
-    if (getpeername(fd, &caller.u.any, &len) == 0 && !journal_head(c->journal).is_closed) {
+    if (takes_calls && getpeername(fd, &caller.u.any, &len) == 0) {
         if (is_centre(&c->gateway->node, &caller))
             fd = atomic_exchange(&c->call, fd);
         else

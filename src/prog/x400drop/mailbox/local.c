@@ -5,6 +5,7 @@
 #include "api/client/client.h"
 #include "base/limits.h"
 #include "conf/directory/index/typed_address.h"
+#include "os/file/instance.h"
 #include "prog/x400drop/core/fault.h"
 #include "prog/x400drop/core/restored.h"
 #include "prog/x400drop/settings/settings.h"
@@ -97,6 +98,15 @@ static int64_t device_of_folders(const struct drop *d)
     return fstat(d->context->root, &top) == 0 ? (int64_t)top.st_dev : 0;
 }
 
+/* A request that names no folders, as from "x400drop -t", is not a report of a running instance. */
+static json_t *own_instance(struct drop *d)
+{
+    if (d->folders_id && !d->client->local.instance)
+        d->client->local.instance =
+            instance_describe(conf_str(&d->settings, "folders"), WORK "/instance");
+    return d->client->local.instance;
+}
+
 /* x400d does not record a request that names no folders. */
 static int fetch_last_report(struct drop *d, const char *name)
 {
@@ -127,7 +137,9 @@ static int report_status(struct drop *d, const char *name, int64_t valid_s)
                        !d->has_checked_everything, "flows", "in", flow_json(&d->in), "out",
                        flow_json(&d->out));
     json_object_set_new(report, "device", json_integer(device_of_folders(d)));
+    json_object_set(report, "instance", own_instance(d));
     error = send_report(d->client, report);
+    d->client->local.is_refused = error == X4_EEXIST;
     if (error == X4_EINVAL && json_object_del(report, "faults") == 0)
         error = send_report(d->client, report);
     json_decref(report);
@@ -376,6 +388,7 @@ static int submit(struct client *client, struct outgoing_message *message,
 static void disconnect(struct client *client)
 {
     api_connection_free(&client->local.connection);
+    x4_json_replace(&client->local.instance, NULL);
 }
 
 const struct backend local_backend = {

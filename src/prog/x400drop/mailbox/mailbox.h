@@ -34,6 +34,8 @@ struct client {
 
     struct {
         struct api_connection *connection;
+        json_t *instance; /* the ServiceInstance of this run, once it has been reported */
+        bool is_refused;  /* x400d serves other folders, or another copy of these. */
         bool acknowledges_distress;
     } local;
     struct {

@@ -243,7 +243,7 @@ static int run_rounds(struct drop *d)
     }
     daemon_notify_stopping();
     d->cancel_ms = clock_ms() + STOP_WAIT_MS;
-    if (d->client->is_online)
+    if (d->client->is_online || d->client->local.is_refused)
         d->client->backend->observe(d, 0);
     return X4_OK;
 }
