@@ -37,11 +37,11 @@ uint32_t mta_rules_for(const struct mta_work *w, struct mta_queue *queue)
 
     if (w->kind != STORE_MESSAGE && w->kind != STORE_PROBE)
         return 0;
-    if (!capabilities.convert_relayed && !w->next_history.composed)
-        return rules | SECOND_EDITION;
-    rules |= capabilities.refused_forms << FORMS_SHIFT | capabilities.refused_sets << SETS_SHIFT;
-    if (capabilities.keeps_unconvertible)
-        rules |= KEEPS_UNCONVERTIBLE;
+    if (capabilities.convert_relayed || w->next_history.composed) {
+        rules |= capabilities.refused_forms << FORMS_SHIFT;
+        rules |= capabilities.refused_sets << SETS_SHIFT;
+        rules |= capabilities.keeps_unconvertible ? KEEPS_UNCONVERTIBLE : 0;
+    }
     return rules | SECOND_EDITION;
 }
 
