@@ -2,6 +2,7 @@
 /* Retentions remove what is old, and wait for an hour after each start. */
 #include "fixture.h"
 
+#include "mta/core/clock.h"
 #include "mta/retain/archive.h"
 #include "server.h"
 
@@ -10,7 +11,7 @@
 
 #include <cmocka.h>
 
-enum { MINUTE_MS = 60 * 1000, ROWS = 600 }; /* several portions of a sweep */
+enum { ROWS = 600 }; /* several portions of a sweep */
 #define DAY_MS (INT64_C(24) * 60 * MINUTE_MS)
 
 static bool take_first(void *out, const struct store_delivery *row)
@@ -67,6 +68,8 @@ static void nothing_is_removed_in_the_first_hour(void **state)
     rows = bench_entries(b, MTA_ARCHIVE);
     bench_change(b, mta_server(b->mta)->dn, "{\"archive\": false}");
     bench_skip(b, 31 * DAY_MS);
+    mta_clock_save_if_due(b->mta); /* The days were running time, not a jump of the clock. */
+    store_flush(b->store);
     bench_crash(b);
     bench_submit(b, &letter, SLICE_LIT("new")); /* the newest record always stays */
     for (int start = 0; start < 2; start++) {
