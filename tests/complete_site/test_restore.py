@@ -51,6 +51,16 @@ def restore(site, archive):
     return spare
 
 
+def skip_aftn_numbers_since_the_backup(site, spare):
+    """The restored tracking lacks the messages after the backup, which their addressees already have."""
+    for gateway, name in site.aftn_gateways().items():
+        centre = site.traffic[name].centre
+        next_in = int(centre.waiting[0][0][3:]) if centre.waiting else centre.next_number
+        spare.wait_until(f'x400ctl aftn numbers --next-in {next_in} --gateway {gateway}')
+        assert 'skips' in spare.shell(f'x400ctl --json aftn cases --gateway {gateway}')
+        spare.shell(f'x400ctl aftn act confirm --filter kind=numbers --gateway {gateway}')
+
+
 def open_aftn_channels(site, spare):
     for gateway in site.aftn_gateways():
         commands = guide.block('backup', 'Gateways', {'\n': f' --gateway {gateway}\n'}, number=1)
@@ -77,6 +87,7 @@ def test_the_site_is_lost_and_restored(site_class, tmp_path, same_day):
         for unit in 'x400d', *units:
             spare.shell(f'systemctl is-enabled {unit}; systemctl is-active {unit}')
         spare.wait_until('x400ctl health | grep CRITICAL')
+        skip_aftn_numbers_since_the_backup(site, spare)
         open_aftn_channels(site, spare)
 
         traffic['berne'].reopen()
