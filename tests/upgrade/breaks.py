@@ -13,7 +13,8 @@ STORED = 'stored'
 BREAKS = {
     'A restore on a new host starts no service': [],
     'Commands refuse a filter that matches inside another name': [
-        ('json-of-a-site', r'\.affected\.warnings array is gone'), ('api', r'^POST /v1/affected')],
+        *((part, r'\.affected\.warnings array is gone') for part in ('json-of-a-site', 'aftn')),
+        ('api', r'^POST /v1/affected')],
     'A bulk release leaves mail that a rule holds': [],
     'Closing an AFTN case never abandons a message': [],
     'x400drop always holds repeated interchanges and leftovers': [
