@@ -133,14 +133,18 @@ def test_a_restore_with_a_mounted_folder(form, tmp_path, same_day):
 
 @needs_site()
 def test_a_single_host_moves_to_new_hardware(tmp_path, same_day):
-    """The applications of the drop folders are stopped, as the guide says, but other mail keeps coming."""
+    """As the guide says, the applications of the drop folders and Ann's script are stopped. The queue of
+    Postfix is not moved. All other mail keeps coming."""
     with FORMS['single-host'](tmp_path) as site:
         traffic, old = site.traffic, site.main_host
         paths = traffic.paths
-        traffic.paths = [path for path in paths if 'folders' not in path[:2] and 'internet' not in path[:2]]
+        traffic.paths = [path for path in paths
+                         if path.source != 'ann' and not {'folders', 'internet'} & set(path[:2])]
         with traffic.flowing():
             traffic.wait_flowing()
             old.shell(guide.quoted('backup', 'x400ctl node drain'))
+            for gateway in site.aftn_gateways():
+                old.wait_until(f'x400ctl aftn status --gateway {gateway} | grep " 0 messages for the AFTN"')
             old.shell(guide.block('backup', 'Moving to new hardware'))
         archive = old.shell('cat /var/backups/move.tar', b'')
         site.lose_all_hosts()
