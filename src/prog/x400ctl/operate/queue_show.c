@@ -68,9 +68,7 @@ static void advise(const json_t *item)
         suggest_command("retry processing", "queue", "release", number, NULL);
         if (x4_json_text(item, "originator"))
             suggest_command("or bounce it", "queue", "return", number, NULL);
-        else
-            suggest_command("or delete it (no bounce can be sent)", "queue", "delete", number,
-                            NULL);
+        suggest_command("or delete it without a bounce", "queue", "delete", number, NULL);
     } else if (x4_json_text_is(item, "state", "held")) {
         suggest_command("release the item", "queue", "release", number, NULL);
     } else if (is_in(item, "(deferred)")) {

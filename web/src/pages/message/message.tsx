@@ -112,7 +112,7 @@ const TABS = [
 function titleOf({ kind = 'message', priority = 'normal' }: Api.Envelope = {}): string {
   const words =
     kind === 'quarantine'
-      ? 'malformed message'
+      ? 'quarantined message'
       : priority === 'normal'
         ? kind
         : `${priority} ${kind}`;

@@ -12,7 +12,7 @@ function Situation({ item }: { item: Api.QueueEntry }) {
   const until = <Time ms={item['until-ms']} />;
   const since = <Time ms={item['arrival-ms']} />;
   if (connector === '(quarantine)')
-    return <>Quarantined since {since}, because it cannot be decoded</>;
+    return <>Quarantined since {since}, because it cannot be decoded or has a spoofed sender</>;
   if (state === 'held') return <>Held until an operator releases it</>;
   if (!connector.startsWith('/')) return <>Deferred until {until}</>;
   const link = connectorLink(connector);
