@@ -84,10 +84,12 @@ def test_a_service_outlasts_a_crash_of_its_node(cold):
     assert not copy_alerts(cold)
 
 
-@pytest.mark.parametrize('how', ['moved', 'forgotten', 'overdue'])
+@pytest.mark.parametrize('how', ['moved', 'forgotten', 'overdue', 'restored'])
 def test_a_successor_needs_no_step_and_the_returning_host_is_refused(cold, how):
     old = serve_on_first_node(cold, valid_s=1 if how == 'overdue' else 3600)
     new = Reporter(cold.nodes[1], 'new')
+    if how == 'restored':
+        new.node.configure(node_name=old.node.name)
     cold.start(new.node)
     if how == 'moved':
         old.stop()

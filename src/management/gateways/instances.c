@@ -141,6 +141,14 @@ static bool takes_place_of(const struct control *c, const json_t *current, const
     return !store_is_shared(control_store(c)) && x4_json_int(current, "heard-ms") < c->p.started_ms;
 }
 
+/* Returns true if this node has been restored on another host, and its previous run has ended. */
+static bool is_node_replaced(const struct control *c, const json_t *current, const json_t *report)
+{
+    if (!have_same(current, report, "node") || have_same(current, report, "epoch"))
+        return false;
+    return !have_same(current, report, "host") && !reports_to_other_node(c, current, report);
+}
+
 static bool has_ended(const struct gateways *all, const json_t *current, const json_t *report)
 {
     const struct control *c = all->task.c;
@@ -150,7 +158,9 @@ static bool has_ended(const struct gateways *all, const json_t *current, const j
         return false;
     if (x4_json_int(current, "valid-s") == 0 || is_node_forgotten(c, current))
         return true;
-    return llabs(waited_ms) >= FIRST_WAIT_MS && observation_is_overdue(all, current);
+    if (llabs(waited_ms) < FIRST_WAIT_MS)
+        return false;
+    return observation_is_overdue(all, current) || is_node_replaced(c, current, report);
 }
 
 /* The first comparison alone would be misled by a clock that has been set back. */
