@@ -351,35 +351,58 @@ static void sample_all_locations(struct route_diff *d, const struct conf_object 
     }
 }
 
-/* Samples a local address once more, written with a blank ADMD, if our domain has an ADMD. The
- * address tables never produce such an address for an AFTN station. */
-static void sample_with_blank_admd(struct route_diff *d, struct route_sample sample)
+/* Writes a local address with a blank ADMD. Returns false if our domain has no ADMD, or for an AFTN
+ * station, because the address tables never produce such an address. */
+static bool with_blank_admd(struct route_diff *d, const char *text, struct or_address *out)
 {
     const struct mts_gdi *own = &d->impact->after->identity.gdi;
-    struct or_address address;
 
     if (has_blank_admd(own))
-        return;
+        return false;
     arena_reset(&d->texts);
-    if (or_address_parse(slice_str(sample.example), &d->texts, &address, NULL) != X4_OK)
+    if (or_address_parse(slice_str(text), &d->texts, out, NULL) != X4_OK)
+        return false;
+    if (!mta_is_in_domain(out, own) || impact_is_station(d->impact, out))
+        return false;
+    out->standard.administration_domain_name = or_domain_name_make(SLICE_LIT(" "));
+    return true;
+}
+
+static void sample_with_blank_admd(struct route_diff *d, struct route_sample sample)
+{
+    struct or_address address;
+
+    if (!with_blank_admd(d, sample.example, &address))
         return;
-    if (!mta_is_in_domain(&address, own) || impact_is_station(d->impact, &address))
-        return;
-    address.standard.administration_domain_name = or_domain_name_make(SLICE_LIT(" "));
     sample.addresses = sample.example = or_address_text(&address, OR_TEXT_A, &d->texts);
     if (route_diff_is_ok(d, sample.example ? X4_OK : X4_ENOMEM))
         route_diff_compare(d, &sample);
 }
 
-/* Samples one local recipient in each unit with a blank ADMD. */
+static void sample_unit_with_blank_admd(struct route_diff *d, struct directory_address local,
+                                        const struct conf_object *cause)
+{
+    struct route_sample unit = {SCOPE_UNIT, .cause = cause};
+    struct or_address address;
+
+    if (!with_blank_admd(d, address_text(local), &address))
+        return;
+    unit.addresses = impact_show_unit(&address, OR_OU, &d->texts);
+    if (route_diff_is_ok(d, unit.addresses ? X4_OK : X4_ENOMEM))
+        sample_forms(d, unit);
+}
+
+/* Samples one local recipient and one unknown name in each unit with a blank ADMD. */
 static void sample_blank_admds(struct route_diff *d, const struct conf_object *cause)
 {
     const struct directory *directory = d->impact->after->directory;
     struct directory_address local = {.holder = NULL};
 
-    for (int n = 0; n < UNITS_SAMPLED && directory_next_unit(directory, &local); n++)
+    for (int n = 0; n < UNITS_SAMPLED && directory_next_unit(directory, &local); n++) {
         sample_with_blank_admd(
             d, (struct route_sample){SCOPE_ADDRESS, .example = address_text(local), cause});
+        sample_unit_with_blank_admd(d, local, cause);
+    }
 }
 
 static void sample_recipient(struct route_diff *d, struct directory_address local)
