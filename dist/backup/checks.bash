@@ -58,23 +58,6 @@ require_usable_mta_settings() {
     [ "$engine" != store ] || require_same_directory x400d "$directory"
 }
 
-# An empty backup is always rejected, so this only makes the gateway read its node file.
-require_valid_gateway_settings() { # UNIT NODE-FILE
-    local output status=0 exit_configuration=78
-    output=$("${PROGRAM[$1]}" -c "$2" --restore /dev/null 2>&1) || status=$?
-    [ "$status" = "$exit_configuration" ] || return 0
-    echo "$output" >&2
-    refuse "${PROGRAM[$1]} does not accept ${NODE_FILE[$1]}; correct that file, or install the release that made the backup"
-}
-
-require_same_gateway() { # UNIT DESCRIPTION-OF-ITS-NODE-FILE
-    local saved present default=${PROGRAM[$1]^^}
-    saved=$(setting "$1" mta-name) present=$(values_of mta-name <<<"$2")
-    [ "${saved:-$default}" = "${present:-$default}" ] ||
-        refuse "the backup has the gateway ${saved:-$default}, but ${NODE_FILE[$1]} is for ${present:-$default};" \
-            "restore on another host, or move that file away"
-}
-
 require_usable_companion_settings() { # UNIT
     local unit=$1 file description
     file=$(future_file "${NODE_FILE[$unit]}")
@@ -87,8 +70,10 @@ require_usable_companion_settings() { # UNIT
     require_same_directory "$unit" "$(values_of state <<<"$description")"
     require_referenced_files "$unit" "$description"
     [ "${KIND[$unit]}" = database ] || return 0
-    require_valid_gateway_settings "$unit" "$file"
-    require_same_gateway "$unit" "$description"
+    # The gateway checks its node file, and that the saved database is intact and its own.
+    "${PROGRAM[$unit]}" -c "$file" -t --restore "$WORK/$unit.backup" ||
+        refuse "${PROGRAM[$unit]} does not accept this backup with ${NODE_FILE[$unit]}; correct that file or move it away," \
+            "install the release that made the backup, or use another backup"
 }
 
 # ---- accounts ----------------------------------------------------------------------------------------

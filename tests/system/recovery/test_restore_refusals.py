@@ -57,7 +57,7 @@ def test_a_gateway_brings_its_own_files_and_no_others(x):
 
 
 def test_a_node_file_that_does_not_fit_is_refused(x, tmp_path):
-    for changes, words in (({'mta-name': 'OTHER'}, 'is for OTHER'),
+    for changes, words in (({'mta-name': 'OTHER'}, 'is for x400gw OTHER'),
                            ({'state': str(tmp_path / 'other')}, f'specifies {tmp_path}/other'),
                            ({'from-the-future': 1}, 'x400gw does not accept'),
                            ({'trust-anchors': str(tmp_path / 'ca.pem')}, 'ca.pem, which is neither')):
