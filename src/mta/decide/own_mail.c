@@ -86,12 +86,17 @@ static struct slice identifier_in(struct mta_work *w, struct slice excerpt, stru
     return opened.heading->this_ipm.user_relative_identifier;
 }
 
-/* 1984 P1 cannot carry every content unchanged. */
+/* Returns true if we convert the mail that we send to the peer, which then cannot send the original
+ * content back. */
 static bool source_converts(struct mta_work *w)
 {
     struct mta_next_hop source;
 
-    return mta_describe_next_hop(w->mta, mta_current_source(w), &source) && source.to_1984;
+    if (!mta_describe_next_hop(w->mta, mta_current_source(w), &source))
+        return false;
+    if (source.to_1984 || source.capabilities.downgrade == MTA_DOWNGRADE_ALWAYS)
+        return true;
+    return source.capabilities.refused_forms || source.capabilities.refused_sets;
 }
 
 /* The record has no heading if the content has none, or if track-subjects is off. */

@@ -129,15 +129,23 @@ static void an_altered_content_is_delivered_but_not_relayed(void **state)
     assert_counts(b, 1, 0, 0);
 }
 
-static void p1_of_1984_may_convert(void **state)
+static void a_content_that_we_have_converted_is_relayed(void **state)
 {
-    struct bench *b = *state;
-    const struct mts_identifier id = send_order(b);
+    static const char *const converting[] = {
+        "{\"conformance\": \"1984\"}", "{\"downgrade-content\": \"always\"}",
+        "{\"body-parts\": [\"ia5-text\"]}", "{\"character-sets\": [\"iso-8859-1\"]}"};
 
-    bench_change(b, TO_BERLIN, "{\"conformance\": \"1984\"}");
-    offer(b, from(JIM), &id, CONVERTED);
-    offer(b, from(JIM), &id, FORGED);
-    assert_counts(b, 1, 1, 1);
+    (void)state;
+    for (size_t i = 0; i < sizeof(converting) / sizeof(converting[0]); i++) {
+        struct bench *b = bench_new("");
+        const struct mts_identifier id = send_order(b);
+
+        bench_change(b, TO_BERLIN, converting[i]);
+        offer(b, from(JIM), &id, CONVERTED);
+        offer(b, from(JIM), &id, FORGED);
+        assert_counts(b, 1, 1, 1);
+        bench_free(&b);
+    }
 }
 
 static void without_subjects_tracking_compares_the_length(void **state)
@@ -227,7 +235,7 @@ int main(void)
         TEST(a_seen_identifier_proves_nothing),
         TEST(nor_does_the_forgers_own_tracking_record),
         TEST(an_altered_content_is_delivered_but_not_relayed),
-        TEST(p1_of_1984_may_convert),
+        cmocka_unit_test(a_content_that_we_have_converted_is_relayed),
         cmocka_unit_test(without_subjects_tracking_compares_the_length),
         cmocka_unit_test(another_node_knows_the_message),
         TEST(mail_that_outlives_its_records_can_be_released),
