@@ -228,13 +228,25 @@ static bool has_same_digest(struct slice typed, struct slice ours)
            slice_eq_nocase(slice_sub(typed, 0, left.len), left);
 }
 
+/* A Message-ID may contain the author's address. A word without a field that matches there is a
+ * term for a person, and an action must check it as one (selection.h). */
+static bool message_id_matches(struct search *s, const struct filter_term *term,
+                               const struct heading *h)
+{
+    if (!search_text_matches(term, h->message_id))
+        return false;
+    if (term->field == FILTER_ANY_FIELD && search_text_matches(term, h->user))
+        return search_address_matches(s, term, h->user);
+    return true;
+}
+
 bool heading_id_matches(struct search *s, const struct filter_term *term, const struct heading *h)
 {
     const struct slice bare = message_id_without_brackets(slice_str(h->message_id));
 
     if (!h->local)
         return false;
-    if (search_text_matches(term, h->local) || search_text_matches(term, h->message_id) ||
+    if (search_text_matches(term, h->local) || message_id_matches(s, term, h) ||
         (term->whole && filter_text(term, bare)))
         return true;
     for (const struct filter_value *v = term->values; v; v = v->next) {

@@ -22,7 +22,7 @@ enum { AFTN_ADDRESS_LETTERS = 8 };
 /* A match inside a name. */
 struct doubt {
     const struct filter_value *value; /* NULL: there is none */
-    size_t field;
+    const char *field;                /* the field to name in the advice */
     char party[LIMIT_ORADDR_TEXT];
 };
 
@@ -105,6 +105,15 @@ static bool matches_strictly(struct search *s, struct filter_term term, const ch
     return true;
 }
 
+/* A word without a field can also match the author in a Message-ID. */
+static const char *person_field(const struct search *s, const struct filter_term *term)
+{
+    const size_t field = term->field == FILTER_ANY_FIELD ? s->tested_field : term->field;
+    const char *name = s->filter->fields[field].name;
+
+    return words_index(PERSON_FIELDS, name) >= 0 ? name : "from";
+}
+
 bool selection_party_matches(struct search *s, const struct filter_term *term, const char *party,
                              selection_match_fn *matches)
 {
@@ -128,7 +137,7 @@ bool selection_party_matches(struct search *s, const struct filter_term *term, c
     if (!doubtful)
         return false;
     selection->in_row.value = doubtful;
-    selection->in_row.field = term->field == FILTER_ANY_FIELD ? s->tested_field : term->field;
+    selection->in_row.field = person_field(s, term);
     snprintf(selection->in_row.party, sizeof(selection->in_row.party), "%s", party);
     return !selection->is_strict;
 }
@@ -178,7 +187,7 @@ static void put_exact_term(const struct search *s, const struct doubt *doubt, st
     const struct naming *n = &s->selection->namings[doubt->value->index];
     const char *meant = n->matched ? n->matched : n->local[0];
 
-    buf_printf(out, "%s=", s->filter->fields[doubt->field].name);
+    buf_printf(out, "%s=", doubt->field);
     put_party(s, meant ? meant : "NAME OR ADDRESS", out);
 }
 
@@ -222,7 +231,7 @@ bool selection_refuse(const struct search *s, struct admin_reply *reply)
     buf_text(&text, ", so nothing was done. To select one person, write ");
     put_exact_term(s, doubt, &text);
     buf_text(&text, ". To select every name that contains the text, write ");
-    put_wildcard_term(s->filter->fields[doubt->field].name, doubt->value->text, &text);
+    put_wildcard_term(doubt->field, doubt->value->text, &text);
     send_refusal(&text, reply);
     return true;
 }

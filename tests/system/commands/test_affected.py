@@ -76,6 +76,24 @@ def test_no_command_acts_on_a_match_inside_another_name(mta, tmp_path):
     assert len(mta.ctl('mailbox', 'list', 'bob', '--filter', 'from:ann')) == 3
 
 
+def test_a_word_without_a_field_is_checked_in_a_message_id_too(mta):
+    def send(sender):
+        mta.ctl('send', '--from', sender, '--to', 'bob', '--subject', 'Hello', '--text', 'Hello')
+
+    mta.ctl('mailbox', 'delete', 'bob', '--filter', 'from:*ann*')
+    mta.ctl('archive', 'prune', '--before', 'now')
+    send('ann')
+    mta.wait_messages('bob', 1)
+    assert matched(mta, 'ann', 'mailbox delete bob') == 1
+    send('joanna')
+    mta.wait_messages('bob', 2)
+    for command in 'mailbox delete bob', 'archive resend':
+        refusal = matched(mta, 'ann', command)
+        assert 'only a part of "joanna"' in str(refusal) and 'write from="ann"' in refusal, command
+    assert matched(mta, '*ann*', 'mailbox delete bob') == 2
+    assert len(mta.ctl('mailbox', 'list', 'bob', '--filter', 'ann')) == 2
+
+
 def test_a_whole_name_is_accepted_by_every_command(mta, tmp_path):
     for command in reversed(ACTING + [f'archive export --directory {tmp_path}/export']):
         assert 'only a part' not in mta.run(*command.split(), '--filter', 'from:joanna')[2], command
