@@ -314,6 +314,18 @@ static void name_failed_node(json_t *error, const char *node, const struct forwa
                      rule->is_repeatable ? "" : "; the command succeeded on other nodes"));
 }
 
+/* A node that has been restored on a spare host has the name of the original. Its answer must not
+ * hide the original's, which may have the alert about that copy. */
+static void add_answer(json_t *answers, const char *node, json_t *body)
+{
+    char key[NAME_SIZE + sizeof(" (4294967295)")];
+
+    snprintf(key, sizeof(key), "%s", node);
+    for (unsigned number = 2; json_object_get(answers, key); number++)
+        snprintf(key, sizeof(key), "%s (%u)", node, number);
+    json_object_set_nocheck(answers, key, body);
+}
+
 /* Makes the outcome of the round from the answers: the merged bodies, or the worst error. It
  * touches only the round, so it may run on any thread. */
 static void merge(void *ctx)
@@ -333,7 +345,7 @@ static void merge(void *ctx)
             r->missing = p;
         } else if (status < FIRST_ERROR) {
             r->status = status;
-            json_object_set_nocheck(good, p->node, body);
+            add_answer(good, p->node, body);
         } else if (is_worse(r->rule, status, worst)) {
             failed_node = p->node;
             worst = status;
