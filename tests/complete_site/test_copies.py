@@ -12,7 +12,7 @@ from . import guide
 from .conftest import needs_site
 from .forms import ActiveActive, SingleHost
 from .test_second_site import SLOW_INTERVAL, check_all_paths, make_last_copy, take_over
-from .two_sites import TwoSites
+from .two_sites import PAGE, TwoSites
 
 ARCHIVE = '/var/backups/site.tar'
 UNITS = 'x400aftn x400aftn@G2 x400swim x400swim@MET x400gw x400drop'
@@ -105,6 +105,7 @@ def test_the_old_host_returns_after_a_takeover(tmp_path, same_day):
             check_that_copies_stay_refused(site, old)
 
             site.rebuild_lost_site()
+            site.main_host.shell(f'OTHER={old.name}\n' + guide.quoted(PAGE, 'x400ctl node forget'))
             wait_for(lambda: not copy_alerts(site), 'the alert is resolved', PATIENCE, every=1)
             site.traffic.wait_flowing()
         check_all_paths(site)
