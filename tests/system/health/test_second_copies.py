@@ -30,6 +30,7 @@ def stack():
 @pytest.fixture
 def s(kind, world, stack):
     made = kind(world, stack)
+    stack.callback(made.program.kill)
     made.start()
     check_mail(made)
     return made
