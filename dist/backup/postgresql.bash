@@ -165,14 +165,14 @@ can_restore_database() { # NODE-THAT-MAY-STILL-RUN
 
 # Prints a single transaction, so that a failure at any point changes nothing.
 print_restoring_sql() {
-    local schema from until forever=$((~(1 << 63)))
+    local schema from until forever=$((~(1 << 63))) revoked="current_setting('x400.revoked')::BYTEA[]"
     schema=$(schema_name) from=$(date -ur "$WORK/stamp" +%FT%TZ)
-    # The role may have no right to create its schema, so an existing schema is only emptied. Its revocations of
-    # tokens are carried over (src/management/tokens/tokens.h), if they can be read.
-    echo "BEGIN; SET client_min_messages = error; DO \$\$ DECLARE old TEXT; BEGIN
+    # The role may have no right to create its schema or temporary tables, so an existing schema is only emptied,
+    # and a setting carries over its revocations of tokens (src/management/tokens/tokens.h), if they can be read.
+    echo "BEGIN; SET client_min_messages = error; SET x400.revoked = '{}'; DO \$\$ DECLARE old TEXT; BEGIN
         IF to_regnamespace('\"$schema\"') IS NULL THEN CREATE SCHEMA \"$schema\"; END IF;
-        BEGIN CREATE TEMP TABLE revoked AS SELECT * FROM \"$schema\".notes WHERE topic = 'token-revoked';
-        EXCEPTION WHEN OTHERS THEN CREATE TEMP TABLE revoked (topic BYTEA, name BYTEA, until_ms BIGINT, json BYTEA); END;
+        BEGIN PERFORM set_config('x400.revoked', ARRAY(SELECT name FROM \"$schema\".notes WHERE topic = 'token-revoked')::TEXT, false);
+        EXCEPTION WHEN OTHERS THEN NULL; END;
         FOR old IN SELECT o.type || ' IF EXISTS ' || o.identity FROM pg_depend, pg_identify_object(classid, objid, 0) o
             WHERE refobjid = to_regnamespace('\"$schema\"') AND o.type IN ('table', 'sequence', 'function') ORDER BY 1 DESC
         LOOP EXECUTE 'DROP ' || old; END LOOP; END \$\$;"
@@ -182,8 +182,8 @@ print_restoring_sql() {
     # This note raises the alert, and gives the companion services the period that was lost, even if no
     # node remembers its own commits (src/store/postgresql/node/lost_commits.h). x400d parses its text.
     until=$(date -ud '1 second' +%FT%TZ)
-    echo "DELETE FROM \"$schema\".notes WHERE topic IN ('token', 'token-use') AND name IN (SELECT name FROM pg_temp.revoked);
-        INSERT INTO \"$schema\".notes SELECT * FROM pg_temp.revoked ON CONFLICT DO NOTHING;
+    echo "DELETE FROM \"$schema\".notes WHERE topic IN ('token', 'token-use') AND name = ANY ($revoked);
+        INSERT INTO \"$schema\".notes SELECT 'token-revoked', unnest($revoked), $forever, '{}' ON CONFLICT DO NOTHING;
         INSERT INTO \"$schema\".notes (topic, name, until_ms, json) VALUES ('lost-commits', '0', $forever,
         'what the site stored from $from to $until; it was restored')
         ON CONFLICT (topic, name) DO UPDATE SET until_ms = excluded.until_ms, json = excluded.json; COMMIT;"

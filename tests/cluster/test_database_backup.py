@@ -30,7 +30,7 @@ def test_the_database_is_saved_and_set_back_only_if_named_or_lost(database, worl
 
     (database.data / 'pg_hba.conf').write_text(postgresql.ACCESS + 'local all guest scram-sha-256\n')
     database.sql('SELECT pg_reload_conf()', "CREATE USER guest PASSWORD 'p@ss'",
-                 'CREATE SCHEMA mail AUTHORIZATION guest')
+                 'CREATE SCHEMA mail AUTHORIZATION guest', 'REVOKE TEMPORARY ON DATABASE x400d FROM PUBLIC')
     london, file = Place('london'), tmp_path / 'site.tar'
     store = f'postgresql://guest:p%40ss@/x400d?schema=mail&host={database.data}'
     node, other = (world.mta(london, site(london, []), name, store=store) for name in ('node', 'other'))
