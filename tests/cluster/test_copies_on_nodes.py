@@ -109,6 +109,18 @@ def test_a_successor_needs_no_step_and_the_returning_host_is_refused(cold, how):
     wait_for_alert(cold, new, old)
 
 
+def test_a_shared_disk_moves_to_another_node_and_back(cold):
+    """The nodes keep running. The alert about a refused copy shows what the first node knows."""
+    here = serve_on_first_node(cold)
+    there, copy = Reporter(cold.nodes[1], here.identity), Reporter(cold.nodes[1], 'copy')
+    cold.start(there.node)
+    wait_for_alert(cold, here, copy)
+    for old, new in (here, there), (there, here):
+        old.stop()
+        wait_for(new.is_served, f'the service is served on {new.node.name}', every=0.5)
+        wait_for(lambda: f' on {new.node.name}. ' in copy_alerts(cold)[0]['text'], 'it is known', every=0.5)
+
+
 @pytest.mark.mixed_versions
 @pytest.mark.unrecorded('calls fail on purpose')
 @pytest.mark.parametrize('kind', [Folders, Internet, Aftn, Swim])

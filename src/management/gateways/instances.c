@@ -78,6 +78,13 @@ static const json_t *current_of(json_t *notes)
 
 /* ---- recognizing an instance ----------------------------------------------------------------- */
 
+/* A node still remembers a note that another node has deleted in make_current(). That note must not
+ * keep a shared disk from moving back. */
+static bool has_handed_over(const json_t *note, const json_t *current)
+{
+    return note != current && x4_json_int(note, "served-ms") && !x4_json_flag(note, "copy");
+}
+
 /* A cloned disk has the identity of its original. Two processes that report to the same run of
  * x400d are on one host, however, where the lock on their directory keeps them apart. */
 static bool is_same_instance(const json_t *report, const json_t *note, const json_t *current)
@@ -86,7 +93,9 @@ static bool is_same_instance(const json_t *report, const json_t *note, const jso
         return false;
     if (!have_same(report, current, "id"))
         return true;
-    return have_same(report, note, "run") || have_same(report, note, "epoch");
+    if (have_same(report, note, "run"))
+        return true;
+    return have_same(report, note, "epoch") && !has_handed_over(note, current);
 }
 
 /* Returns the key of the instance's note, or NULL if the instance is new. */
