@@ -140,6 +140,7 @@ def test_the_programs_are_upgraded_in_either_order(kind, world, last_release, mo
     use_mta(last_release)
     with contextlib.ExitStack() as stack:
         s = kind(world, stack)
+        stack.callback(s.program.kill)
         for is_old in True, False, True:
             restart_service(is_old)
         use_mta(X400D)
