@@ -105,34 +105,43 @@ def bounce(x, subject, *results, destination=None):
 
 
 def failed_recipients(mail):
-    """Returns the Original-Recipient of each failure in a DSN."""
+    """Returns the Original-Recipient of each failure in a DSN, or '' where it has none."""
     status = email.message_from_bytes(bytes(mail.data)).get_payload(1)
-    return [group['Original-Recipient'].removeprefix('rfc822;').strip()
+    return [group.get('Original-Recipient', '').removeprefix('rfc822;').strip()
             for group in status.get_payload() if group['Action'] == 'failed']
 
 
 def test_a_bounce_names_the_recipient_that_failed(x):
     """Ann is recipient 1 and has the mail. Hans and a list at the partner are 2 and 3."""
-    hans, team, member = (at_partner(x, user) for user in ('hans', 'team', 'member'))
+    hans, team = at_partner(x, 'hans'), at_partner(x, 'team')
     message = post_to_partner(x, x.internet('ann'), hans, team)
     table = [([('hans', 2)], [hans]),
              ([('HANS', 1)], [hans]),  # renumbered, and spelled differently
-             ([('member', 1)], [member]),
-             ([('member', 3)], [member]),
-             ([('member', 2), ('hans', 3)], [member, hans])]
+             ([('secret', 1)], ['']),
+             ([('secret', 3)], ['']),
+             ([('secret', 2), ('hans', 3)], ['', hans])]
     for count, (results, expected) in enumerate(table, 1):
         bounce(x, message, *results)
-        assert failed_recipients(x.wait_mails(count)[-1]) == expected
+        dsn = x.wait_mails(count)[-1]
+        assert failed_recipients(dsn) == expected and b'secret' not in bytes(dsn.data).lower()
 
 
 def test_a_bounce_for_another_address_belongs_to_the_only_recipient(x):
-    alias, target = at_partner(x, 'alias'), at_partner(x, 'target')
+    alias = at_partner(x, 'alias')
     bounce(x, post_to_partner(x, alias), ('target', 7))
     [dsn] = x.wait_mails(1)
     assert failed_recipients(dsn) == [alias]
     parsed = email.message_from_bytes(bytes(dsn.data))
-    assert target in parsed['Subject']
-    assert f'{target}, by way of {alias}' in parsed.get_payload(0).get_payload(decode=True).decode()
+    assert alias in parsed['Subject'] and b'target' not in bytes(dsn.data)
+    assert f'a recipient of the mail for {alias}' in parsed.get_payload(0).get_payload(decode=True).decode()
+
+
+def test_a_bounce_does_not_name_a_member_behind_a_1984_link(x):
+    x.mta.ctl('set', 'to paris', 'conformance=1984')
+    x.mta.ctl('add', 'list', 'Team', '--member', x.partner.user('secret'), f'addresses={x.here.user("team")}')
+    bounce(x, post_to_partner(x, x.internet('team')), ('secret', 1))
+    [dsn] = x.wait_mails(1)
+    assert failed_recipients(dsn) == [x.internet('team')] and b'secret' not in bytes(dsn.data)
 
 
 def lose_state(x):

@@ -99,13 +99,13 @@ class Site:
         return message['recipients'][0]
 
     def bounced_surnames(self):
-        """Takes the gateway's DSNs, and returns the recipients that they call failed."""
+        """Takes the gateway's DSNs, and returns the recipient of each failure."""
         self.mta.wait_idle()
         mails, self.x.server.mails[:] = self.x.server.mails[:], []
         groups = [group for mail in mails
                   for group in email.message_from_bytes(bytes(mail.data)).get_payload(1).get_payload()]
-        return {group['Final-Recipient'].lower().partition('s=')[2].partition('/')[0]
-                for group in groups if group['Action'] == 'failed'}
+        return [group['Final-Recipient'].lower().partition('s=')[2].partition('/')[0]
+                for group in groups if group['Action'] == 'failed']
 
 
 @pytest.fixture(name='site')
@@ -155,7 +155,7 @@ def check_order(site, reference, reports, expected):
     # A DSN cannot be taken back, so the gateway passes on each failure that no delivery has preceded.
     failures = {r.surname.lower() for i, r in enumerate(reports) if r.result in (UNKNOWN, EXPIRED) and
                 not any(e.result == DELIVERED and e.surname == r.surname for e in reports[:i])}
-    assert site.bounced_surnames() == failures
+    assert site.bounced_surnames() == ['team'] * len(failures)  # A DSN names no member.
 
 
 def test_all_programs_agree_in_every_order(site):

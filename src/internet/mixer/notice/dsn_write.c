@@ -21,7 +21,8 @@ struct dsn {
     const struct mts_report *report;
     struct mixer_sent_mail sent;
     struct ber_list expansions; /* the originator, then the lists that the message has passed */
-    bool hides_members;         /* An outsider must not learn who is on a list. */
+    bool is_for_outsider;       /* The reader must not learn which addresses a RCPT leads to. */
+    bool hides_members;         /* Such a reader gets a report about the members of a list. */
     size_t delivered, failed;
     const char *last_recipient;
 };
@@ -182,8 +183,8 @@ struct origin {
 };
 
 /* A recipient number alone may be that of a list's member, or of a recipient that was renumbered.
- * It would blame the wrong RCPT if there are several, so such a result stands under its own
- * address. */
+ * It would blame the wrong RCPT if there are several, so such a result has no RCPT. The reported
+ * address takes its place, unless the reader is known not to have written to it. */
 static struct origin origin_of(struct dsn *d, const struct mts_numbered_address *rcpts,
                                const struct mts_reported_recipient *r)
 {
@@ -202,6 +203,8 @@ static struct origin origin_of(struct dsn *d, const struct mts_numbered_address 
         origin.rcpt = d->sent.recipients[match.index];
     else if (d->sent.recipient_count == 1)
         origin = (struct origin){d->sent.recipients[0], .has_other_address = true};
+    else if (d->is_for_outsider && d->sent.recipient_count > 0)
+        origin.has_other_address = true;
     else if (!d->hides_members || d->expansions.count > 1)
         origin.rcpt.address = notice_address(&d->w, name, ADDRESS_HEADING);
     return origin;
@@ -278,19 +281,24 @@ static void put_original_recipient(struct notice_writer *w, struct smtp_recipien
                  rcpt.orcpt ? rcpt.orcpt : rcpt.address);
 }
 
-/* Gives a member's result under the address of the list. The details are left out, because the
- * reply of the member's mail server usually contains the member's address. */
-static void put_member(struct dsn *d, const struct mts_reported_recipient *r,
-                       struct smtp_recipient list)
+/* Gives the result for a list's member, or for the target of a forwarding, under the address that
+ * the sender wrote. The details are left out, because the reply of a mail server usually contains
+ * the recipient's address. */
+static void put_hidden_recipient(struct dsn *d, const struct mts_reported_recipient *r,
+                                 struct smtp_recipient rcpt)
 {
+    /* After a 1984 link, nothing shows whether the RCPT was a list. */
+    const char *relation =
+        d->hides_members ? "a member of the list" : "a recipient of the mail for";
+    const char *unknown = d->hides_members ? "that you wrote to" : "one of your recipients";
     struct notice_writer *w = &d->w;
 
-    d->last_recipient = list.address ? list.address : unnamed;
-    buf_printf(&w->words, "\nYour message was %s delivered to:\n a member of the list %s\n",
-               is_delivered(r) ? "successfully" : "not",
-               list.address ? list.address : "that you wrote to");
-    put_original_recipient(w, list);
-    notice_field(w, "Final-Recipient", "rfc822;", list.address ? list.address : "unknown");
+    d->last_recipient = rcpt.address ? rcpt.address : unnamed;
+    buf_printf(&w->words, "\nYour message was %s delivered to:\n %s %s\n",
+               is_delivered(r) ? "successfully" : "not", relation,
+               rcpt.address ? rcpt.address : unknown);
+    put_original_recipient(w, rcpt);
+    notice_field(w, "Final-Recipient", "rfc822;", rcpt.address ? rcpt.address : "unknown");
     put_result(d, r);
 }
 
@@ -360,8 +368,8 @@ static void compose(struct dsn *d, bool all_recipients)
 
         if (!all_recipients && (is_outdated(d, r) || !is_wanted(r, origin.rcpt.notify)))
             continue;
-        if (d->hides_members)
-            put_member(d, r, origin.rcpt);
+        if (d->hides_members || (d->is_for_outsider && origin.has_other_address))
+            put_hidden_recipient(d, r, origin.rcpt);
         else
             put_recipient(d, r, origin);
     }
@@ -381,13 +389,6 @@ static bool is_awaited(struct dsn *d, struct address_result to)
     notice_note_error(&d->w, address_check_trusted(map, &to.x400.address, &trusted));
     notice_note_error(&d->w, address_check_relay(map, NULL, &to));
     return trusted || !to.refusal;
-}
-
-/* A report that names the reporting list is meant for that list's owner, who needs the names. */
-static bool is_for_sender_about_members(const struct mts_report_envelope *e)
-{
-    return mts_report_is_about_members(&e->extensions) &&
-           !mts_extension_find(&e->extensions, MTS_EXT_REPORTING_DL_NAME);
 }
 
 /* Unlike notice_drop(), this is for a report that the sender may be waiting for. */
@@ -423,7 +424,10 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
         return refuse(&d, MIXER_UNKNOWN_SUBJECT,
                       "the report does not match any message known to the gateway", outcome);
     notice_trace(&d.w, &e->trace, &e->extensions);
-    d.hides_members = !m->is_export && is_for_sender_about_members(e);
+    /* A report that names the reporting list is for that list's owner, who needs the names. */
+    d.is_for_outsider =
+        !m->is_export && !mts_extension_find(&e->extensions, MTS_EXT_REPORTING_DL_NAME);
+    d.hides_members = d.is_for_outsider && mts_report_is_about_members(&e->extensions);
     compose(&d, m->is_export);
     if (!d.w.error && d.delivered + d.failed == 0)
         return notice_drop(&d.w, "the sender did not request this report, or it is outdated",
