@@ -128,6 +128,8 @@ def test_ping_sends_no_password_to_a_host_without_a_connector(bed):
     try:
         answer = Api(bed.iut).post('/v1/ping', {'host': stranger.address, 'port': stranger.port})
         assert not has_sent_password() and 'No password was sent' in answer['warning']
+        assert answer['summary'].startswith(f'{stranger.address} accepted the bind, but')
+        assert 'expected' not in answer['refused']
         bed.iut.run('ping', stranger.address, '--port', stranger.port)
         assert not has_sent_password()
     finally:

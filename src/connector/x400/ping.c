@@ -41,7 +41,7 @@ static void conclude(struct x400_ping *p, struct x400_failure failure)
                                                        &p->target[p->at], &mismatch))
         failure.mismatch = &mismatch;
     if (!p->over)
-        p->refused = x400_failure_json(&failure, &p->profile);
+        p->refused = x400_ping_refusal(p, failure);
     p->over = true;
 }
 

@@ -39,5 +39,7 @@ struct x400_ping {
 /* Returns the verdict of a finished test as a JSON string. sending is the number of queued messages
  * that its success has released. */
 json_t *x400_ping_summary(const struct x400_ping *p, size_t sending);
+/* Describes the failure, as x400_failure_json() does. */
+json_t *x400_ping_refusal(const struct x400_ping *p, struct x400_failure failure);
 /* Returns a warning about something that the test could not show, or NULL. */
 const char *x400_ping_warning(const struct x400_ping *p);

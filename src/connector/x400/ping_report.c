@@ -17,6 +17,41 @@ json_t *x400_ping_summary(const struct x400_ping *p, size_t sending)
         sending, sending == 1 ? "" : "s");
 }
 
+/* Returns the summary of a failure that a connector for the host might have prevented, or NULL. */
+static const char *lack_of_connector(enum x400_cause cause)
+{
+    switch (cause) {
+    case X400_CAUSE_CREDENTIALS:
+    case X400_CAUSE_TLS_CREDENTIALS: return "rejected a bind without a password";
+    case X400_CAUSE_THEIR_NAME: return "accepted the bind, but its MTA name cannot be verified";
+    default: return NULL;
+    }
+}
+
+/* A host without a connector only borrows a profile, whose partner, names and passwords have
+ * nothing to do with the failure. */
+json_t *x400_ping_refusal(const struct x400_ping *p, struct x400_failure failure)
+{
+    const char *summary = p->is_anonymous ? lack_of_connector(failure.cause) : NULL;
+    struct x400_profile profile = p->profile;
+    json_t *refusal;
+
+    if (p->is_anonymous)
+        profile.remote_name = p->host;
+    if (summary)
+        failure.mismatch = NULL;
+    refusal = x400_failure_json(&failure, &profile);
+    if (!summary)
+        return refusal;
+    json_object_set_new(refusal, "summary",
+                        json_sprintf("%s %s; add a connector for this host and port, and test that",
+                                     p->host, summary));
+    json_array_clear(json_object_get(refusal, "fields"));
+    json_array_clear(json_object_get(refusal, "peer-fields"));
+    json_object_del(refusal, "expected");
+    return refusal;
+}
+
 const char *x400_ping_warning(const struct x400_ping *p)
 {
     if (p->is_anonymous && p->tcp_link.stack)

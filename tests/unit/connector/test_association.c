@@ -715,6 +715,22 @@ static void test_ping_host(void **state)
     pair_free(&p); /* the answer of the name server still to come */
 }
 
+static void test_ping_of_a_host_does_not_blame_a_connector(void **state)
+{
+    struct pair *p = pair_of("remote-hosts: [10.0.0.7]", "remote-mta-password: secret");
+    struct answer a;
+
+    (void)state;
+    ping_host(p, &a, "10.0.0.2");
+    assert_false(a.ok);
+    assert_non_null(strstr(a.text, "10.0.0.2 rejected a bind without a password"));
+    assert_null(strstr(a.text, "PARIS"));
+    site_change(&p->a, "{\"remote-hosts\": [\"10.0.0.2\"]}");
+    ping_host(p, &a, "10.0.0.2");
+    assert_non_null(strstr(a.text, "PARIS rejected our name or password"));
+    pair_free(&p);
+}
+
 static void test_ping_tries_all_addresses(void **state)
 {
     struct pair *p = pair_of("remote-hosts: [10.0.0.7, 10.0.0.8]", "");
@@ -865,6 +881,7 @@ int main(void)
         cmocka_unit_test(test_ping),
         cmocka_unit_test(test_ping_offers_the_tpdu_size),
         cmocka_unit_test(test_ping_host),
+        cmocka_unit_test(test_ping_of_a_host_does_not_blame_a_connector),
         cmocka_unit_test(test_ping_tries_all_addresses),
         cmocka_unit_test(test_names_are_shown_as_they_are_used),
         cmocka_unit_test(test_lookups_are_bounded_in_number_and_time),
