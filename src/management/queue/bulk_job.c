@@ -406,9 +406,10 @@ static void end_pass(struct job *job)
     if (!job->task.reply)
         return;
     admin_reply_json(job->task.reply,
-                     json_pack("{s:I, s:I, s:o*, s:O*}", "done", (json_int_t)job->done, "refused",
-                               (json_int_t)job->failed, "skipped", job_left_held(job), "hints",
-                               job->hints));
+                     json_pack("{s:I, s:I, s:O*, s:o*, s:O*}", "done", (json_int_t)job->done,
+                               "refused", (json_int_t)job->failed, "refusals",
+                               job->failed ? job->refused : NULL, "skipped", job_left_held(job),
+                               "hints", job->hints));
     job_drop(job);
 }
 

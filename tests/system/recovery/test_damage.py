@@ -400,7 +400,8 @@ def test_inquiry_changes_nothing(world, tmp_path):
                       ('mailbox', 'confirm', 'bob', 'last')):
             code, _, why = again.run(*order)
             assert code == REFUSED and 'started with --inquiry' in why, order
-        assert '0 returned, 3 refused' in again.run('queue', 'return', '--all')[1]
+        said = again.run('queue', 'return', '--all')[1]
+        assert '0 returned, 3 refused' in said and '3 refused: x400d was started with --inquiry' in said
         again.ctl('set', london.server, 'archive-retention=1')
         assert 'inquiry' in again.run('status', '--check')[1] and not again.ctl('status')['listeners']
         assert 'inquiry' in again.run('send', '--from', london.user('ann'), '--to', london.user('bob'),

@@ -160,6 +160,8 @@ declare namespace Api {
     hints?: Hints;
     done: Integer;
     refused: Integer;
+    /** The number of refused items, by reason. */
+    refusals?: Record<string, Integer>;
     /** The number of items that a release leaves because a mail rule holds them, by reason. */
     skipped?: Record<string, Integer>;
   }

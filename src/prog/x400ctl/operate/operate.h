@@ -35,6 +35,7 @@ void tell_refusal(const json_t *refusal);
 int run_as_job(struct ctl *ctl, const char *done);
 /* Prints how many items a command has skipped for each reason. */
 void show_skipped_items(const json_t *answer);
+void show_refused_items(json_t *counts_by_reason);
 /* Returns true if the command deletes or bounces items in bulk at a terminal. It must then run as
  * a job, which affects only the items that were counted for the question. */
 bool queue_action_needs_confirmation(const struct args *args);

@@ -144,6 +144,7 @@ static int some_items(struct ctl *ctl, const struct action *a)
         printf("%lld %s, %lld refused\n", x4_json_int(r.json, "done"), a->done,
                x4_json_int(r.json, "refused"));
         show_skipped_items(r.json);
+        show_refused_items(json_object_get(r.json, "refusals"));
     }
     note_hints(ctl, r.json);
     if (r.status == EXIT_DONE && x4_json_int(r.json, "refused"))

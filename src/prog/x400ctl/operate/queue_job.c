@@ -65,6 +65,11 @@ void show_skipped_items(const json_t *answer)
     show_counts(json_object_get(answer, "skipped"), "skipped: ");
 }
 
+void show_refused_items(json_t *counts_by_reason)
+{
+    show_counts(counts_by_reason, "refused: ");
+}
+
 /* Mail that a rule holds is not meant by a bulk release, so leaving it is no failure. */
 static bool has_obstacles(const json_t *skipped)
 {
@@ -133,7 +138,7 @@ static int run_job(struct ctl *ctl, json_t *body, const json_t *preview, const c
     } else {
         printf("%lld %s\n", x4_json_int(job.json, "done"), done);
         show_skipped_items(preview);
-        show_counts(json_object_get(job.json, "refused"), "refused: ");
+        show_refused_items(json_object_get(job.json, "refused"));
     }
     if (has_obstacles(skipped) || x4_json_int(job.json, "done") < x4_json_int(preview, "matched"))
         job.status = EXIT_REFUSED;
