@@ -125,14 +125,19 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     }
 }
 
+static bool has_requested_state(const struct queue_search *q, const struct queue_row *row)
+{
+    return !q->state ||
+           slice_eq_nocase(slice_str(control_place_name(row->place)), slice_str(q->state));
+}
+
 static bool count_match(struct search *s, void *ctx)
 {
     struct queue_search *q = queue_of(s);
     const struct queue_row *row = ctx;
 
     q->by_place[row->place]++;
-    if (!q->state ||
-        slice_eq_nocase(slice_str(control_place_name(row->place)), slice_str(q->state)))
+    if (has_requested_state(q, row))
         q->found(q, row);
     return true;
 }
@@ -231,6 +236,15 @@ static bool offer_item(struct search *s, void *ctx, const struct store_row *stor
 
 /* ---- the first pass -------------------------------------------------------------------------- */
 
+/* A listing counts the matches in every state. A job ignores the other states, so that their items
+ * cannot cause a refusal of its filter (selection.h). */
+static bool is_wanted(const struct queue_search *q, const struct queue_row *row)
+{
+    if (q->connector && !conf_dn_equal(row->connector, q->connector))
+        return false;
+    return !q->job || has_requested_state(q, row);
+}
+
 static int scan_copies(struct search *s, struct store *reader)
 {
     struct queue_search *q = queue_of(s);
@@ -240,8 +254,7 @@ static int scan_copies(struct search *s, struct store *reader)
     (void)reader;
     while (q->judged < count && s->work < SEARCH_BATCH_WORK) {
         struct queue_row *row = &rows[q->judged++];
-        const bool is_wanted = !q->connector || conf_dn_equal(row->connector, q->connector);
-        const enum search_match verdict = is_wanted ? search_evaluate(s, row) : SEARCH_NO;
+        const enum search_match verdict = is_wanted(q, row) ? search_evaluate(s, row) : SEARCH_NO;
 
         if (verdict == SEARCH_YES)
             count_match(s, row);

@@ -76,6 +76,13 @@ def test_no_command_acts_on_a_match_inside_another_name(mta, tmp_path):
     assert len(mta.ctl('mailbox', 'list', 'bob', '--filter', 'from:ann')) == 3
 
 
+def test_items_in_another_state_cause_no_refusal(mta):
+    mta.ctl('queue', 'hold', '--filter', 'from=ann')
+    assert matched(mta, 'from:ann', 'queue delete --state held') == 2
+    mta.ctl('queue', 'hold', '--filter', 'from=joanna')
+    assert 'only a part of "joanna"' in matched(mta, 'from:ann', 'queue delete --state held')
+
+
 def test_a_word_without_a_field_is_checked_in_a_message_id_too(mta):
     def send(sender):
         mta.ctl('send', '--from', sender, '--to', 'bob', '--subject', 'Hello', '--text', 'Hello')
