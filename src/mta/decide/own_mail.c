@@ -9,7 +9,10 @@
  * must show the same sender, a source that may use this sender, and the same identifier in the
  * heading.
  *
- * Mark and record are stored in the transaction that queues the message, so every node can read
+ * Such a message counts as altered only if a second mark shows that its content had been marked.
+ * Mail that an earlier release has sent, for example, has a record but no marks.
+ *
+ * Marks and record are stored in the transaction that queues the message, so every node can read
  * them before the message has left. */
 #include "base/json.h"
 #include "conf/directory/former_names.h"
@@ -31,17 +34,31 @@ static const uint8_t *content_mark(struct mta_work *w, const struct conf_object 
     return key;
 }
 
+static const uint8_t *identifier_mark(struct mta_work *w, uint8_t key[MTA_DIGEST])
+{
+    const struct slice parts[] = {SLICE_LIT("content is marked"), slice_str(w->mts_id)};
+
+    if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), key))
+        w->error = X4_ENOMEM;
+    return key;
+}
+
+/* The marks last as long as the tracking record, so that a forger gains nothing by waiting. */
 void mta_own_mail_note_exit(struct mta_work *w)
 {
+    const struct mta_settings *s = w->mta->settings;
+    const int64_t until_ms =
+        mta_wall(w->mta) + (s->track_ms > s->duplicate_ms ? s->track_ms : s->duplicate_ms);
     const struct conf_object *sender;
     uint8_t key[MTA_DIGEST] = {0};
 
     if (w->kind != STORE_MESSAGE || (w->next_history.borrowed & MTA_BORROWED_ORIGINATOR))
         return;
     sender = mta_local_sender(w, &mta_work_envelope(w)->originator);
-    if (sender)
-        mta_lookups_use(mta_work_lookups(w), content_mark(w, sender, key), MTA_DIGEST_PUT,
-                        mta_wall(w->mta) + w->mta->settings->duplicate_ms);
+    if (!sender)
+        return;
+    mta_lookups_use(mta_work_lookups(w), content_mark(w, sender, key), MTA_DIGEST_PUT, until_ms);
+    mta_lookups_use(mta_work_lookups(w), identifier_mark(w, key), MTA_DIGEST_PUT, until_ms);
 }
 
 static bool has_same_originator(struct mta_work *w, const json_t *arrival, struct arena *scratch)
@@ -143,5 +160,9 @@ enum mta_origin mta_own_mail_recognize(struct mta_work *w, struct slice beginnin
         return MTA_FROM_HERE;
     if (!is_tracked_as_own(w, beginning))
         return MTA_NOT_FROM_HERE;
-    return w->kind == STORE_PROBE || source_converts(w) ? MTA_FROM_HERE : MTA_FROM_HERE_BUT_ALTERED;
+    if (w->kind == STORE_PROBE || source_converts(w))
+        return MTA_FROM_HERE;
+    if (mta_lookup_mark(mta_work_lookups(w), identifier_mark(w, key)))
+        return MTA_FROM_HERE_BUT_ALTERED;
+    return MTA_FROM_HERE;
 }

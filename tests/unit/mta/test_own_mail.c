@@ -23,6 +23,7 @@
     SLICE_LIT("\xa0\x80\x31\x05\x6b\x03\x13\x01X\x30\x0e\xa0\x0c\x31\x00\x16\x08order 10\0\0")
 #define SALES      "/S=Sales/O=Acme/PRMD=OLD/ADMD= /C=IE/"
 #define QUARANTINE "(quarantine)"
+#define SERVER     "/o=Acme/ou=London/cn=Configuration/cn=Servers/cn=EX1"
 
 /* Returns the identifier of the message that has left. */
 static struct mts_identifier send_order(struct bench *b)
@@ -129,6 +130,39 @@ static void an_altered_content_is_delivered_but_not_relayed(void **state)
     assert_counts(b, 1, 0, 0);
 }
 
+static void pass_days(struct bench *b, int days)
+{
+    for (int day = 0; day < days; day++)
+        bench_advance(b, DAY_MS);
+}
+
+static void the_content_is_known_as_long_as_the_message_is_tracked(void **state)
+{
+    struct bench *b = *state;
+    const struct mts_identifier id = send_order(b);
+
+    pass_days(b, 20);
+    offer(b, from(JIM), &id, CONVERTED);
+    assert_counts(b, 1, 0, 0);
+    offer(b, from(JIM), &id, ORDER);
+    assert_counts(b, 2, 1, 0);
+}
+
+/* A longer retention leaves a record without marks, as an upgrade from 0.8.0 does. */
+static void a_tracked_message_without_marks_is_relayed(void **state)
+{
+    struct bench *b = *state;
+    const struct mts_identifier id = send_order(b);
+
+    bench_change(b, SERVER, "{\"tracking-retention\": 60}");
+    pass_days(b, 40);
+    offer(b, from(JIM), NULL, ORDER);
+    offer(b, from(JIM), &id, FORGED);
+    assert_counts(b, 0, 0, 2);
+    offer(b, from(JIM), &id, ORDER);
+    assert_counts(b, 1, 1, 2);
+}
+
 static void a_content_that_we_have_converted_is_relayed(void **state)
 {
     static const char *const converting[] = {
@@ -198,8 +232,7 @@ static void mail_that_outlives_its_records_can_be_released(void **state)
     struct bench *b = *state;
     const struct mts_identifier id = send_order(b);
 
-    for (int day = 0; day < 32; day++)
-        bench_advance(b, DAY_MS);
+    pass_days(b, 32);
     offer(b, from(JIM), &id, ORDER);
     bench_restart(b);
     release_only_item(b);
@@ -235,6 +268,8 @@ int main(void)
         TEST(a_seen_identifier_proves_nothing),
         TEST(nor_does_the_forgers_own_tracking_record),
         TEST(an_altered_content_is_delivered_but_not_relayed),
+        TEST(the_content_is_known_as_long_as_the_message_is_tracked),
+        TEST(a_tracked_message_without_marks_is_relayed),
         cmocka_unit_test(a_content_that_we_have_converted_is_relayed),
         cmocka_unit_test(without_subjects_tracking_compares_the_length),
         cmocka_unit_test(another_node_knows_the_message),
