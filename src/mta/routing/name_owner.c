@@ -154,6 +154,36 @@ static bool is_peer_in_own_domain(const struct arrival *a)
            !mta_has_only_foreign_spaces(a->connector, own);
 }
 
+/* Returns true if the peer is a server of this site, or has a route for a part of our domain. */
+static bool is_configured_as_own_mta(const struct arrival *a)
+{
+    const struct directory *d = a->settings->directory;
+    const struct mts_gdi *own = &a->settings->identity.gdi;
+    const struct route_home home = {own->country.value, own->admd.value, own->prmd.value};
+
+    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_SERVER, o));) {
+        if (slice_eq_nocase(slice_str(conf_str(o, "mta-name")), slice_str(a->hop.mta_name)))
+            return true;
+    }
+    for (size_t i = 0; i < conf_count(a->connector, "address-spaces"); i++) {
+        const char *space = conf_item(a->connector, "address-spaces", i);
+
+        if (route_space_names_domain(slice_str(space), &home))
+            return true;
+    }
+    return false;
+}
+
+/* The peer writes the trace itself, so without remote-gdi the configuration must confirm it. */
+static bool may_relay_for(const struct arrival *a, const struct conf_object *gateway)
+{
+    const struct conf_object *via = directory_follow(a->settings->directory, gateway, "connector");
+
+    if (!is_peer_in_own_domain(a))
+        return false;
+    return a->hop.has_domain || (via && is_same_peer(a, via)) || is_configured_as_own_mta(a);
+}
+
 /* An AFTN or SWIM gateway also has reasons to send in a local user's name, for example when its
  * operator diverts a message. Its mail may pass another MTA of our domain on the way here. */
 static bool is_own_gateway(struct arrival *a)
@@ -164,7 +194,7 @@ static bool is_own_gateway(struct arrival *a)
     while ((o = directory_next_of(d, CONF_AIR_GATEWAY_CLASSES, o))) {
         const struct conf_object *own = direct_connector(a, o);
 
-        if (own ? is_same_peer(a, own) : is_peer_in_own_domain(a))
+        if (own ? is_same_peer(a, own) : may_relay_for(a, o))
             return true;
     }
     return find_internet_gateway(a) != NULL;

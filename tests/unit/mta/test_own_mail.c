@@ -258,6 +258,34 @@ static void an_aftn_gateway_is_exempt(void **state)
     assert_counts(b, 1, 1, 1);
 }
 
+/* Berlin sends in Jim's name, with a trace that claims our own domain. */
+static void offer_as_insider(struct bench *b)
+{
+    const struct letter letter = from(JIM);
+    struct mts_apdu *apdu = bench_decode(b, bench_foreign(b, &letter, ORDER));
+    struct mts_envelope *env = &apdu->message.envelope;
+    struct mts_trace_element *element = BER_ITEM(env->trace, struct mts_trace_element, 0);
+
+    apdu->raw = apdu->message.raw = env->raw = element->raw = SLICE_NONE;
+    element->gdi = mta_identity(b->mta)->gdi;
+    b->neighbour = &element->gdi;
+    assert_int_equal(bench_receive(b, TO_BERLIN, bench_encoded(b, &ber_type_mts_apdu, apdu)),
+                     X4_OK);
+}
+
+static void a_trace_alone_does_not_give_the_rights_of_a_distant_gateway(void **state)
+{
+    struct bench *b = *state;
+
+    bench_change(b, GATEWAY, "{\"aftn-address\": \"IUTAYFYG\", \"control-position\": \"" ANN "\"}");
+    bench_change(b, TO_BERLIN, "{\"address-spaces\": [\"*\"]}");
+    offer_as_insider(b);
+    assert_counts(b, 0, 0, 1);
+    bench_change(b, TO_BERLIN, "{\"address-spaces\": [\"O=Leeds; P=ACME; A= ; C=GB\"]}");
+    offer_as_insider(b);
+    assert_counts(b, 1, 1, 1);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -275,6 +303,7 @@ int main(void)
         cmocka_unit_test(another_node_knows_the_message),
         TEST(mail_that_outlives_its_records_can_be_released),
         TEST(an_aftn_gateway_is_exempt),
+        TEST(a_trace_alone_does_not_give_the_rights_of_a_distant_gateway),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
