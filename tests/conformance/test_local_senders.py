@@ -35,8 +35,11 @@ def test_a_forgery_is_quarantined_until_the_neighbour_is_allowed(bed):
     bed.iut.wait_event(ORIGINATOR_REFUSED)
     wait_for(lambda: 'in quarantine' in bed.iut.run('health')[1], 'the alert')
     assert 'spoofed sender' in bed.iut.run('--json', 'track', 'forged')[1]
-    route = Api(bed.iut).get('/v1/route', address=far, originator=ann, source=bed.connector(1))
+    route = Api(bed.iut).get('/v1/route', address=far, originator=ann, source=bed.connector(1), forecast=1)
     assert route['originator-refused']
+    assert route['forecast']['text'].startswith('is quarantined: spoofed sender')
+    _, out, err = bed.iut.run('route', far, '--from', ann, '--source', bed.connector(1))
+    assert 'would be refused' in out and 'non-delivery' not in out and 'bounce' not in out + err
 
     status, _, complaint = bed.iut.run('queue', 'release', item['item'])
     assert status == 1 and 'the sender is spoofed' in complaint

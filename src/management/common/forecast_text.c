@@ -7,6 +7,7 @@
 #include "management/common/common.h"
 #include "management/common/printing.h"
 #include "mta/config/lists.h"
+#include "mta/routing/name_owner.h"
 
 enum { NAMES_SHOWN = 3, ENDS_LISTED = 20 }; /* for each outcome */
 
@@ -89,7 +90,9 @@ static void describe_outcome(struct description *d, enum outcome outcome, bool i
         if (++count > NAMES_SHOWN)
             continue;
         if (d->is_direct && end->why) { /* The reader already knows the recipient. */
-            buf_printf(&d->text, "bounces: %s", end->why);
+            const bool is_quarantined = strcmp(end->why, MTA_ORIGINATOR_IS_LOCAL) == 0;
+
+            buf_printf(&d->text, "%s: %s", is_quarantined ? "is quarantined" : "bounces", end->why);
             return;
         }
         if (count == 1)

@@ -56,6 +56,14 @@ static const char *rule_name(const json_t *rule)
     return conf_dn_leaf(x4_json_text_or(rule, "rule", ""));
 }
 
+/* Mail from a refused sender may be quarantined instead of bouncing. */
+static const char *describe_dead_end(const json_t *route)
+{
+    if (x4_json_flag(route, "originator-refused"))
+        return "nowhere: the sender would be refused";
+    return "nowhere: a non-delivery report would be generated";
+}
+
 static void show_route(const json_t *json)
 {
     const char *chosen = x4_json_text(json, "chosen");
@@ -87,8 +95,7 @@ static void show_route(const json_t *json)
     }
     table_end(&table, "no connector is a candidate");
     printf("\n");
-    show_fact("goes to", chosen ? chosen : "nowhere: a non-delivery report would be generated",
-              NULL);
+    show_fact("goes to", chosen ? chosen : describe_dead_end(json), NULL);
     show_fact("because", x4_json_text(json, "no-route"), NULL);
     show_fact("or to", x4_json_text(json, "default-recipient"),
               "the default recipient, if the originator allows it");
@@ -134,7 +141,8 @@ static void summarize(const json_t *route, struct verdict *v)
         verdict_set(v, "ok", "Mail would be routed %s %s", destination_kind(route),
                     conf_dn_leaf(chosen));
     else
-        verdict_set(v, "bad", "Mail would bounce: %s",
+        verdict_set(v, "bad", "Mail would %s: %s",
+                    x4_json_flag(route, "originator-refused") ? "be refused" : "bounce",
                     x4_json_text_or(route, "no-route", "there is no route"));
 }
 

@@ -110,9 +110,12 @@ function NoRoute({ answer }: Props) {
     !answer.candidates[0]?.matched && (
       <Menu need="configure" label="Add address space to" items={items} />
     );
+  const fate = answer['originator-refused'] ? 'be refused' : 'bounce';
   return (
     <Notice tone="bad" actions={add}>
-      <p class="route-sentence">The message would bounce: {withAddresses(answer['no-route'])}.</p>
+      <p class="route-sentence">
+        The message would {fate}: {withAddresses(answer['no-route'])}.
+      </p>
       <Rules answer={answer} />
       <Deputies answer={answer} />
       <Forecast answer={answer} />
