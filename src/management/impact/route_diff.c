@@ -460,6 +460,7 @@ struct route_findings route_diff_compare(struct route_diff *d, const struct rout
         c.plain.before.why == MTA_ROUTE_NOT_SHARED || c.plain.after.why == MTA_ROUTE_NOT_SHARED;
     compare_plain(&c);
     route_warn_of_plain_text(d, &c.plain);
+    route_warn_of_closure(d, &c.plain);
     compare_backups(&c, &c.plain);
     for (size_t i = 0; i < c.condition_count; i++)
         compare_restricted(&c, &c.conditions[i]);

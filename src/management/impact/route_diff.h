@@ -144,6 +144,8 @@ enum impact_kind route_warn_of_change(struct route_diff *d, const struct route_o
 enum impact_kind route_warn_of_backup(struct route_diff *d, const struct route_outcome *o);
 /* Checks whether such a message has a route with TLS, and gets another route without it. */
 void route_warn_of_plain_text(struct route_diff *d, const struct route_outcome *o);
+/* Checks whether such a message stays queued because the change closes its last open connector. */
+void route_warn_of_closure(struct route_diff *d, const struct route_outcome *o);
 /* Checks whether a message bypasses a sender or size restriction by taking another route. */
 enum impact_kind route_warn_of_bypass(struct route_diff *d, const struct route_outcome *plain,
                                       const struct route_outcome *o);

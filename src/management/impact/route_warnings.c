@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides which routing differences need a warning (route_diff.h). There are five cases: mail that
- * a connector relayed now bounces, mail moves to another partner or to a higher cost, mail loses
- * its last backup route, mail that a connector rejects is sent by another route, or encrypted mail
- * gets a route without TLS. Operators normally intend all other differences. */
+ * a connector relayed now bounces or stays queued, mail moves to another partner or to a higher
+ * cost, mail loses its last backup route, mail that a connector rejects is sent by another route,
+ * or encrypted mail gets a route without TLS. Operators normally intend all other differences. */
 #include "management/impact/route_diff.h"
 
 #include "base/words.h"
@@ -302,6 +302,29 @@ enum impact_kind route_warn_of_change(struct route_diff *d, const struct route_o
         return o->remapped ? IMPACT_KINDS
                            : impact_judge_station(d->impact, o->after.recipient, o->to);
     return o->after.chosen.count ? warn_of_move(d, o) : warn_of_bounce(d, o);
+}
+
+/* ---- mail that stays queued ------------------------------------------------------------------ */
+
+/* The router chooses a closed connector only if the mail has no open one. */
+void route_warn_of_closure(struct route_diff *d, const struct route_outcome *o)
+{
+    const struct mta_offline_candidate *was = o->before.chosen.items;
+    const struct mta_offline_candidate *is;
+
+    if (o->before.chosen.count == 0 || was->hop->closed)
+        return;
+    if (o->after.chosen.count == 0 || !o->after.chosen.items->hop->closed)
+        return;
+    is = find_considered(&o->after, was->hop->dn);
+    if (!is || !is->hop->closed)
+        return;
+    if (route_diff_is_new(d, arena_printf(&d->arena, "closed %s", is->hop->dn)))
+        impact_report(d->impact, IMPACT_MAIL_STOPPED,
+                      directory_find(d->impact->after->directory, is->hop->dn),
+                      "mail for %s will stay queued until it expires, because it has no other "
+                      "route. Inbound connections will be rejected too",
+                      route_diff_describe_mail(d, o));
 }
 
 /* ---- mail that loses its last backup route --------------------------------------------------- */

@@ -7,6 +7,7 @@
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/served.h"
 #include "management/common/forecast_text.h"
+#include "management/impact/delivery_diff.h"
 #include "text/ascii_text.h"
 
 enum { TINY_SIZE = 100 }; /* Hardly any content is this short. */
@@ -362,6 +363,28 @@ static void check_matches_anything(struct rule_trial *t)
              conf_dn_leaf(t->earlier->object->dn));
 }
 
+/* ---- mail that is disclosed ------------------------------------------------------------------ */
+
+/* A copy may leave the site if the rule says whose mail it is for. */
+static void check_disclosure(struct rule_trial *t, const struct rule_party *sender,
+                             const struct rule_party *recipient, const struct mta_forecast_end *end)
+{
+    const struct conf_object *exit = end->dn ? directory_find(t->directory, end->dn) : NULL;
+
+    if (t->rule->action != CONF_COPY || !end->is_copy || !end->is_after_watched || end->why)
+        return;
+    if (!exit || exit->class_->id != CONF_CONNECTOR)
+        return;
+    if (delivery_rule_is_aimed(&(struct delivery_sender){.party = *sender}, t->rule))
+        return;
+    if (impact_is_first(t->impact, IMPACT_SECURITY_LOWERED, slice_str(t->rule->object->dn)))
+        impact_report(t->impact, IMPACT_SECURITY_LOWERED, t->rule->object,
+                      "the condition names no sender or recipient, and copies of mail such as that "
+                      "for %s will be sent to %s over the connector %s",
+                      recipient->name, forecast_end_name(t->directory, end, &t->scratch),
+                      conf_dn_leaf(exit->dn));
+}
+
 /* ---- mail that bounces ----------------------------------------------------------------------- */
 
 static bool is_exempted(struct rule_trial *t, const struct rule_party *recipient)
@@ -382,6 +405,7 @@ void rule_warn_of_sample(struct rule_trial *t, const struct rule_party *sender,
     if (impact_has_warned(t->impact, IMPACT_MAIL_STOPPED, t->rule->object))
         return;
     for (const struct mta_forecast_end *end = forecast->ends; end; end = end->next) {
+        check_disclosure(t, sender, recipient, end);
         if (!end->is_after_watched || !end->why)
             continue;
         if (end->obstacle == MTA_OBSTACLE_LOOP && !t->has_warned_of_loop) {

@@ -7,12 +7,14 @@
 #include "conf/directory/index/parties.h"
 #include "conf/directory/index/quota.h"
 #include "conf/schema/values.h"
+#include "route/samples.h"
 
 /* ---- protection ------------------------------------------------------------------------------ */
 
 struct setting {
     const struct conf_object *before, *after;
     const char *name;
+    struct impact *impact;
 };
 
 static bool has_fallen(const struct setting *s)
@@ -84,6 +86,33 @@ static bool is_removed_from_tls(const struct setting *s)
     return is_removed(s) && conf_enum(s->after, "tls") != CONF_TLS_OFF;
 }
 
+/* Returns true if an address space includes our domain without naming it, as "*" or our country
+ * does. Whoever names a local address or domain means to allow it. */
+static bool covers_own_domain(const struct setting *s, const struct conf_object *connector)
+{
+    const struct mts_gdi *own = &s->impact->after->identity.gdi;
+    const struct route_home home = {own->country.value, own->admd.value, own->prmd.value};
+
+    for (size_t i = 0; i < conf_count(connector, s->name); i++) {
+        const struct slice space = slice_str(conf_item(connector, s->name, i));
+        struct route_space_traits traits;
+        const int error = route_space_traits(space, &s->impact->arena, &traits);
+
+        s->impact->is_out_of_memory |= error == X4_ENOMEM;
+        if (error || traits.names_part)
+            continue;
+        if (!route_space_is_abroad(space, &home) && !route_space_names_domain(space, &home))
+            return true;
+    }
+    return false;
+}
+
+static bool admits_local_senders(const struct setting *s)
+{
+    return conf_differs(s->before, s->after, s->name) && covers_own_domain(s, s->after) &&
+           !covers_own_domain(s, s->before);
+}
+
 static const struct {
     enum conf_class_id class_; /* CONF_CLASS_COUNT: any that has the attribute */
     const char *attribute;
@@ -121,6 +150,9 @@ static const struct {
      "accept-from will be empty, which allows any sender"},
     {CONF_CONNECTOR, "originators", is_emptied,
      "originators will be empty, so inbound mail is accepted from any sender address"},
+    {CONF_CONNECTOR, "originators", admits_local_senders,
+     "originators will match every local address, so the partner can send mail in your users' "
+     "names"},
     {CONF_CLASS_COUNT, "drop-labels-up-to", has_risen,
      "drop-labels-up-to is raised, so mail with a higher classification may be sent without its "
      "security label"},
@@ -145,7 +177,7 @@ void impact_check_security(struct impact *h, const struct conf_object *before,
     if (!before || !after)
         return;
     for (size_t i = 0; i < sizeof(protections) / sizeof(protections[0]); i++) {
-        const struct setting s = {before, after, protections[i].attribute};
+        const struct setting s = {before, after, protections[i].attribute, h};
         const bool is_for_any_class = protections[i].class_ == CONF_CLASS_COUNT;
 
         if (!is_for_any_class && after->class_ != conf_class(protections[i].class_))
@@ -189,7 +221,7 @@ void impact_check_allow_list(struct impact *h, const struct conf_object *before,
                              const struct conf_object *after)
 {
     const bool is_gateway = after && after->class_->id == CONF_GATEWAY;
-    const struct setting s = {before, after, is_gateway ? "allow-from" : "accept-from"};
+    const struct setting s = {before, after, is_gateway ? "allow-from" : "accept-from", h};
 
     /* A leave replaces the last name in accept-from with its address. */
     if (!before || !after || h->is_leave || h->is_sync)

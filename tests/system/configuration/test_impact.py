@@ -179,7 +179,7 @@ ORDINARY = [
     {ANN: {'deputy': 'bob', 'deliver-to-both': True}},
     {TO_PARIS: None, TO_PARIS + ' 2': connector(HERE, PARIS, tls='required')},
     {TO_PARIS: {'address-spaces': ['C=FR']}},
-    {TO_PARIS: {'enabled': False, 'remote-mta-password': None}},
+    {TO_PARIS: {'remote-mta-password': None}},
     {TO_HUB: {'address-spaces': ['*'], 'reject-from': ['ann'], 'tls': 'outgoing',
               'remote-mta-password': 'another'}},
     {NEW: {'addresses': [HERE.user('new')], 'retention': 30}},
