@@ -152,7 +152,7 @@ def redirected(address, intended):
 
 def test_a_report_says_whom_a_redirected_message_was_meant_for(world, monkeypatch):
     place, neighbour = Place('london'), Place('paris', country='FR')
-    mta = world.mta(place, site(place, [neighbour])).start()
+    mta = world.mta(place, site(place, [(neighbour, {'originators': ['ann']})])).start()
     ann, nobody, bob = (place.user(user) for user in ('ann', 'nobody', 'bob'))
     monkeypatch.setattr(apdu, 'recipient', lambda text, *_: redirected(text, bob))
     with P1Client(place.address, place.port, source=neighbour.address) as client:
