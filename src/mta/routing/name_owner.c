@@ -7,6 +7,7 @@
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/served.h"
 #include "mta/config/blank_admd.h"
+#include "mta/routing/lookalike.h"
 #include "mta/routing/routes.h"
 #include "mta/routing/stations.h"
 
@@ -284,6 +285,17 @@ static const struct conf_object *local_owner(struct arrival *a, const struct mta
     return a->settings->server;
 }
 
+/* A default route does not entitle a peer to an address that resembles a local user's. Another site
+ * of the domain, however, may have a user of the same name. */
+static bool imitates_local_sender(struct arrival *a, const struct mta_party *party)
+{
+    const struct conf_object *imitated;
+
+    if (!is_ok(a, mta_find_imitated(a->mta, party, &imitated)) || !imitated)
+        return false;
+    return !is_in_domain_of(&a->hop, &party->name.address) && !is_from_other_site(a, true);
+}
+
 static const struct conf_object *find_owner(struct arrival *a, const struct or_name *name,
                                             struct mta_party party)
 {
@@ -307,6 +319,8 @@ static const struct conf_object *find_owner(struct arrival *a, const struct or_n
     }
     if (is_local)
         owner = local_owner(a, &party);
+    else if (imitates_local_sender(a, &party))
+        owner = s->server;
     else
         owner = remote_owner(a, &party.name.address);
     return owner && !is_from_control_position(a, name) ? owner : NULL;
@@ -325,11 +339,16 @@ const struct conf_object *mta_name_owner(struct mta_work *w, const struct conf_o
     return owner;
 }
 
-static int find_local_sender(const struct mta *mta, const struct mta_party *party,
+static int find_local_sender(struct mta *mta, const struct mta_party *party,
                              const struct conf_object **out)
 {
+    int error;
+
     *out = party->object;
-    return mta_party_is_list(party) ? X4_OK : mta_find_mailbox(mta, &party->name.address, out);
+    if (mta_party_is_list(party))
+        return X4_OK;
+    error = mta_find_mailbox(mta, &party->name.address, out);
+    return error || *out ? error : mta_find_imitated(mta, party, out);
 }
 
 const struct conf_object *mta_local_sender(struct mta_work *w, const struct or_name *name)

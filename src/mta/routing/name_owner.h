@@ -11,7 +11,8 @@
 const struct conf_object *mta_name_owner(struct mta_work *work, const struct conf_object *connector,
                                          const struct or_name *name);
 
-/* Returns the local mailbox or list that has this address, or NULL. */
+/* Returns the local mailbox or list that has this address or a similar one (lookalike.h), or NULL.
+ */
 const struct conf_object *mta_local_sender(struct mta_work *work, const struct or_name *name);
 /* Returns true if the connector leads to an Internet, AFTN or SWIM gateway of ours. */
 bool mta_is_own_gateway(struct mta_work *work, const struct conf_object *connector);

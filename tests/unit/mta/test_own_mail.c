@@ -286,6 +286,58 @@ static void a_trace_alone_does_not_give_the_rights_of_a_distant_gateway(void **s
     assert_counts(b, 1, 1, 1);
 }
 
+static void a_similar_address_counts_as_the_local_one(void **state)
+{
+    static const char *const similar[] = {
+        "/G=Ann/I=X/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/",
+        "/G=Ann/S=Smith/OU=x/O=London/PRMD=ACME/ADMD= /C=GB/",
+        "/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=826/",
+        "/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD=FOO/C=GB/",
+        "/DD.x=y/CN=Ann/G=Ann/I=X/S=Smith/OU=x/O=London/PRMD=ACME/ADMD=FOO/C=826/",
+        "/G=James/S=Jim/O=London/PRMD=ACME/ADMD= /C=GB/",
+        "/I=X/S=All/O=London/PRMD=ACME/ADMD= /C=GB/",
+        "/S=Sales/OU=x/O=Acme/PRMD=OLD/ADMD= /C=IE/",
+    };
+    const size_t count = sizeof(similar) / sizeof(similar[0]);
+    struct bench *b = *state;
+
+    bench_change(b, BOX_JIM, "{\"addresses\": [\"" JIM "\", \"" SALES "\"]}");
+    bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"ann\"]}");
+    for (size_t i = 0; i < 2 * count; i++) {
+        if (i == count)
+            bench_change(b, TO_BERLIN, "{\"address-spaces\": [\"*\"]}");
+        offer(b, from(similar[i % count]), NULL, FORGED);
+        assert_counts(b, 0, 0, i + 1);
+    }
+}
+
+static void a_namesake_at_a_partner_passes(void **state)
+{
+    const char *in_unit = "/G=Ann/S=Smith/OU=x/O=London/PRMD=ACME/ADMD= /C=GB/";
+    struct bench *b = *state;
+
+    offer(b, from("/G=Ann/S=Smith/O=London/PRMD=BIER/ADMD= /C=DE/"), NULL, ORDER);
+    offer(b, from("/G=Ann/S=Smith/O=Leeds/PRMD=ACME/ADMD= /C=GB/"), NULL, ORDER);
+    bench_change(b, TO_BERLIN, "{\"address-spaces\": [\"P=ACME; A=FOO; C=GB\"]}");
+    offer(b, from("/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD=FOO/C=GB/"), NULL, ORDER);
+    bench_change(b, TO_BERLIN, "{\"address-spaces\": [\"P=ACME; A= ; C=GB\"]}");
+    offer(b, from(in_unit), NULL, ORDER);
+    bench_change(b, SERVER, "{\"share-address-space\": true}");
+    offer(b, from("/G=Ann/I=X/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/"), NULL, ORDER);
+    bench_change(b, TO_BERLIN, "{\"address-spaces\": [\"*\"], \"own-domain-beyond\": true}");
+    offer(b, from(in_unit), NULL, ORDER);
+    assert_counts(b, 6, 6, 0);
+}
+
+static void own_mail_returns_with_a_rewritten_sender(void **state)
+{
+    struct bench *b = *state;
+
+    send_order(b);
+    offer(b, from("/S=Jim/O=London/PRMD=ACME/ADMD=FOO/C=826/"), NULL, ORDER);
+    assert_counts(b, 1, 1, 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -302,6 +354,9 @@ int main(void)
         cmocka_unit_test(without_subjects_tracking_compares_the_length),
         cmocka_unit_test(another_node_knows_the_message),
         TEST(mail_that_outlives_its_records_can_be_released),
+        TEST(a_similar_address_counts_as_the_local_one),
+        TEST(a_namesake_at_a_partner_passes),
+        TEST(own_mail_returns_with_a_rewritten_sender),
         TEST(an_aftn_gateway_is_exempt),
         TEST(a_trace_alone_does_not_give_the_rights_of_a_distant_gateway),
     };
