@@ -100,6 +100,19 @@ def test_a_message_whose_ack_was_lost_is_not_relayed_twice(copied):
     expect_only(x)
 
 
+def test_that_number_is_remembered_across_a_restart_until_the_next_message(copied):
+    x, copy = copied('ack')
+    relay(x, 3)
+    take_over(x, copy)
+    x.mta.ctl('aftn', 'open')
+    x.gateway.restart()
+    x.centre.send(*plans(3), number=3)
+    expect_only(x)
+    x.gateway.restart()
+    x.centre.send(*plans(5), number=4)
+    assert x.tester.messages() == plans(5)
+
+
 def test_the_numbers_of_another_gateway_are_not_used(circuit):
     x = circuit('plain', second=['C=XX;A=ICAO;P=ELSEWHERE'])
     relay(x, 1, 2)

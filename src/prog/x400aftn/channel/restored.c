@@ -17,10 +17,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { SEAL_TEXT = 80 };
+enum { SEAL_TEXT = 80, TIME_TEXT = 24 };
 static const struct state_table seal_table = {"seal", STATE_FOREVER};
 static const struct state_table file_names_table = {"file-names", STATE_FOREVER};
 static const struct state_table stale_number_table = {"stale-number", STATE_FOREVER};
+/* Holds the time of the last number that was taken from tracking. */
+static const struct state_table unseen_table = {"unseen-number", STATE_FOREVER};
 
 /* Returns the seal file's name, inode number and creation time, or "" if the file does not
  * exist. */
@@ -144,14 +146,39 @@ int channel_note_current_number(struct channel *c)
     return state_delete(c->gateway->state, &stale_number_table, SLICE_NONE);
 }
 
+static struct slice time_of_last(const struct aftn_procedure *p, char out[TIME_TEXT])
+{
+    snprintf(out, TIME_TEXT, "%lld", (long long)p->in.last_ms);
+    return slice_str(out);
+}
+
 int channel_catch_up(struct channel *c, unsigned number, int64_t received_ms, struct why *why)
 {
-    struct journal_head *head = journal_begin(c->journal);
+    struct aftn_procedure *p = &journal_begin(c->journal)->procedure;
+    char time[TIME_TEXT];
+    int error = channel_note_current_number(c);
 
     if (received_ms)
-        aftn_procedure_catch_up(&head->procedure, number, received_ms);
-    return journal_end_durably(c->journal, channel_note_current_number(c)) ? why_no_state(why)
-                                                                           : X4_OK;
+        aftn_procedure_catch_up(p, number, received_ms);
+    if (!error && p->is_last_unseen)
+        error = state_put(c->gateway->state, &unseen_table, SLICE_NONE, time_of_last(p, time));
+    return journal_end_durably(c->journal, error) ? why_no_state(why) : X4_OK;
+}
+
+/* The row need not be deleted, because the next message has another time. */
+static int load_unseen(struct channel *c, struct arena *arena)
+{
+    const struct aftn_procedure stored = journal_head(c->journal).procedure;
+    char time[TIME_TEXT];
+    struct slice row;
+    const int error = state_get(c->gateway->state, &unseen_table, SLICE_NONE, arena, &row);
+
+    if (error)
+        return error == X4_ENOTFOUND ? X4_OK : error;
+    if (!slice_eq(row, time_of_last(&stored, time)))
+        return X4_OK;
+    journal_begin(c->journal)->procedure.is_last_unseen = true;
+    return journal_end(c->journal, X4_OK);
 }
 
 /* ---- the check at startup -------------------------------------------------------------------- */
@@ -174,6 +201,8 @@ int channel_check_seal(struct channel *c, struct why *why)
         error = X4_OK;
     else if (!error && !slice_eq(known, describe_seal(old, text)))
         error = close_and_withhold_all(c, &arena);
+    if (!error)
+        error = load_unseen(c, &arena);
     arena_free(&arena);
     c->file_name_base = state_add(state, &file_names_table, SLICE_NONE, 0);
     if (error || c->file_name_base < 0)
