@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What x400drop does without any optional setting: nothing is sent, written or deleted by accident."""
+import contextlib
 import os
 import pathlib
 import re
@@ -9,6 +10,7 @@ import pytest
 
 from harness import apdu, edim
 from harness.ber import tlv
+from harness.disk import MIB, Disk
 from harness.drop import Drop, RemoteDrop, edifact
 from harness.mta import wait_for
 from harness.received import DELIVERED, Received
@@ -100,6 +102,31 @@ def test_the_default_deletes_no_file_that_release_0_8_would_have_kept(office):
     assert drop.once().names('bistro/sent') == earlier
     drop.configure(keep_sent=365)
     assert not drop.once().names('bistro/sent')
+
+
+@pytest.mark.parametrize('damaged', [b'', b'{"last-id": "20', b'{}', b'{"last-id": "0"}'])
+def test_a_damaged_note_of_those_files_is_replaced(office, damaged):
+    drop = by_hand(office.start())
+    send(drop, 'bistro', earlier=edifact(1))
+    earlier = drop.names('bistro/sent')
+    (drop.folders / '.work/kept-without-limit').write_bytes(damaged)
+    send(drop, 'bistro', later=edifact(2))
+    age_sent_files(drop, 400)
+    assert drop.once().names('bistro/sent') == earlier
+
+
+@pytest.mark.needs('namespaces')
+def test_a_full_disk_at_the_first_start_neither_stops_x400drop_nor_deletes_those_files(office, tmp_path):
+    office.start()
+    with contextlib.closing(Disk(tmp_path / 'small', 'tmpfs', MIB)) as disk:
+        drop = Drop(office.mta, 'ann', {'bistro': office.user('bob')}, folders=str(disk.directory))
+        drop.prefix, drop.folders = disk.prefix, disk.path
+        send(drop, 'bistro', earlier=edifact(1))
+        earlier, note = drop.names('bistro/sent'), drop.folders / '.work/kept-without-limit'
+        age_sent_files(drop, 400)
+        note.unlink()
+        disk.fill()
+        assert len(earlier) == 2 and drop.once().names('bistro/sent') == earlier and not note.exists()
 
 
 # ---- commands --------------------------------------------------------------------------------------

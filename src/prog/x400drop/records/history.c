@@ -149,23 +149,38 @@ static int find_latest_sent(struct drop *d, int top, const char *partner, void *
     return X4_OK;
 }
 
-int history_open(struct drop *d)
+static bool load_last_unlimited_id(struct drop *d, struct path path)
+{
+    json_auto_t *note = NULL;
+    const char *id;
+
+    file_load_json(d->context, path, &note);
+    id = x4_json_text(note, "last-id");
+    if (!id || (*id && !is_id(id)))
+        return false;
+    d->last_unlimited_id = path_of("%s", id);
+    return true;
+}
+
+/* If the note is damaged or cannot be saved, a start finds a later ID, and so only keeps more. */
+void history_open(struct drop *d)
 {
     const struct path path = {WORK "/kept-without-limit"};
+    const struct path after_all_ids = {"~"};
     const bool is_default = !json_object_get(d->settings.json, "keep-sent");
-    json_t *note;
-    int error = file_load_json(d->context, path, &note);
+    json_auto_t *note = NULL;
 
-    if (error == X4_ENOTFOUND) {
-        error = is_default ? folder_each(d, path_of("."), find_latest_sent, NULL) : X4_OK;
-        note = json_pack("{s:s}", "last-id", d->last_unlimited_id.text);
-        if (!error)
-            error = file_save_json(d->context, path, note);
+    if (load_last_unlimited_id(d, path)) {
+        if (!is_default)
+            d->last_unlimited_id = (struct path){""};
+        return;
     }
-    if (is_default)
-        d->last_unlimited_id = path_of("%s", member(note, "last-id"));
-    json_decref(note);
-    return error;
+    if (is_default && folder_each(d, path_of("."), find_latest_sent, NULL)) {
+        d->last_unlimited_id = after_all_ids;
+        return;
+    }
+    note = json_pack("{s:s}", "last-id", d->last_unlimited_id.text);
+    file_save_json(d->context, path, note);
 }
 
 static int repair_status_copy(struct drop *d, const char *id)

@@ -17,7 +17,7 @@
 /* Call this at the start, before a file is kept. Until release 0.8, nothing in SENT expired while
  * "keep-sent" was unset. The default must not delete those files, so the first start notes the ID
  * of the last one. They expire only if "keep-sent" is set explicitly. */
-int history_open(struct drop *d);
+void history_open(struct drop *d);
 
 /* The longer of "keep" and "keep-sent". */
 int64_t history_days(const struct drop *d);

@@ -304,10 +304,9 @@ int service_run(struct drop *d)
     /* The kernel sends SIGIO if a file is opened while pick.c holds a lease on it. */
     signal(SIGIO, SIG_IGN);
     error = folders_open(d);
-    if (!error)
-        error = history_open(d);
     if (error)
         return daemon_blame_configuration(error);
+    history_open(d);
     d->client->remote.records_denials = true;
     error = daemon_open_log("x400drop", &d->settings, &d->log, reason, sizeof(reason));
     if (error)
