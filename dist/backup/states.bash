@@ -143,11 +143,13 @@ replace_state() { # UNIT
 
 # A bind mount has failed if its source was missing at boot, and is dead if its source has been deleted since.
 renew_bind_mounts() { # UNIT
-    local source target
-    while read -r source target; do
+    local source target options
+    while read -r source target options; do
         printf -v source %b "$source" && printf -v target %b "$target"
-        [[ $source/ == "${STATE[$1]%/}"/* && -d $source && ! -L $source && ! $source -ef $target ]] || continue
+        [[ $source/ == "${STATE[$1]%/}"/* && -d $source && ! $source -ef $target ]] || continue
+        ! has_link_of_user "$source" || continue
+        [[ ,$options, != *,noauto,* ]] || mountpoint -q "$target" || continue
         umount -l "$target" 2>/dev/null || :
         mount "$target" || note_shortfall "$source is NOT mounted on $target"
-    done < <(findmnt --fstab -O bind -rno SOURCE,TARGET)
+    done < <(findmnt --fstab -O bind -rno SOURCE,TARGET,OPTIONS)
 }

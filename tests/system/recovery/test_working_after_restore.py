@@ -60,17 +60,34 @@ def test_the_contents_of_a_folder_are_never_written_through_a_link(mta, drop, fi
 
 
 @pytest.mark.needs('namespaces')
-@pytest.mark.parametrize('parts', [(), ('x400drop',)], ids=['kept', 'replaced'])
-def test_a_bind_mount_of_a_deleted_folder_is_renewed(mta, drop, file, tmp_path, parts):
+@pytest.mark.parametrize('parts, option', [((), 'nofail'), (('x400drop',), 'nofail'), ((), 'noauto')],
+                         ids=['kept', 'replaced', 'mounted-by-hand'])
+def test_a_bind_mount_of_a_deleted_folder_is_renewed(mta, drop, file, tmp_path, parts, option):
     target, fstab = tmp_path / 'sftp root', tmp_path / 'fstab'
     target.mkdir()
-    fstab.write_text(f'{drop.folders}/bob {tmp_path}/sftp\\040root none bind,nofail\n')
+    fstab.write_text(f'{drop.folders}/bob {tmp_path}/sftp\\040root none bind,{option}\n')
     backup(mta, 'save', file)
     mta.stop()
     script = f'mount "$0"; rm -r {drop.folders}/bob; "$@"; echo order >"$0/out/order"'
     backup(mta, 'restore', file, *parts,
            prefix=['env', f'LIBMOUNT_FSTAB={fstab}', 'unshare', '-m', 'sh', '-ec', script, target])
     assert drop.names('bob/out') == ['order']
+
+
+@pytest.mark.needs('namespaces')
+@pytest.mark.parametrize('options, source', [('bind,noauto', 'bob'), ('bind', 'link/private')])
+def test_a_restore_mounts_no_noauto_entry_and_follows_no_link(mta, drop, file, tmp_path, options, source):
+    target, fstab = tmp_path / 'target', tmp_path / 'fstab'
+    target.mkdir()
+    (tmp_path / 'private/secret').mkdir(parents=True)
+    fstab.write_text(f'{drop.folders}/{source} {target} none {options}\n')
+    backup(mta, 'save', file)
+    mta.stop()
+    (drop.folders / 'link').symlink_to(tmp_path)
+    os.lchown(drop.folders / 'link', 65534, 65534)
+    script = '"$@"; test -z "$(ls "$0")"'
+    backup(mta, 'restore', file,
+           prefix=['env', f'LIBMOUNT_FSTAB={fstab}', 'unshare', '-m', 'sh', '-ec', script, target])
 
 
 def test_every_name_is_listed_on_a_harmless_line(mta, drop, file):
