@@ -72,6 +72,21 @@ def test_a_copy_on_another_node_stays_refused(cold, identity):
     wait_for(lambda: not copy_alerts(cold), 'the alert is resolved', every=0.5)
 
 
+def test_a_copy_does_not_take_over_because_of_a_stop_that_is_over(cold):
+    """A node reads the reports to the other nodes for its alerts, but at most every five seconds."""
+    live, copy = serve_on_first_node(cold), Reporter(cold.nodes[1], 'restored')
+    stopped = """SELECT 1 FROM x400.notes WHERE topic = 'service-instance'
+                 AND position('"valid-s":0' IN json) > 0"""
+    live.stop()
+    wait_for(lambda: cold.database.sql(stopped), 'the stop is stored')
+    cold.start(copy.node)
+    Api(copy.node).get('/v1/attention')
+    assert live.is_served()
+    wait_for(lambda: not cold.database.sql(stopped), 'the restart is stored')
+    assert not copy.is_served()
+    wait_for_alert(cold, live, copy)
+
+
 def test_a_service_outlasts_a_crash_of_its_node(cold):
     live = serve_on_first_node(cold)
     cold.end(live.node, signal.SIGKILL)

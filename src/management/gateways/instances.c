@@ -158,6 +158,16 @@ static bool is_node_replaced(const struct control *c, const json_t *current, con
     return !have_same(current, report, "host") && !reports_to_other_node(c, current, report);
 }
 
+/* The service may have restarted on another node since we read of its stop. */
+static bool has_stopped(const struct gateways *all, const json_t *current, const json_t *report)
+{
+    if (x4_json_int(current, "valid-s") != 0)
+        return false;
+    if (!store_is_shared(control_store(all->task.c)) || have_same(current, report, "node"))
+        return true;
+    return all->fetched_ms >= x4_json_int(report, "first-ms");
+}
+
 static bool has_ended(const struct gateways *all, const json_t *current, const json_t *report)
 {
     const struct control *c = all->task.c;
@@ -165,7 +175,7 @@ static bool has_ended(const struct gateways *all, const json_t *current, const j
 
     if (control_commits_wait(c)) /* We would not see a report to another node. */
         return false;
-    if (x4_json_int(current, "valid-s") == 0 || is_node_forgotten(c, current))
+    if (has_stopped(all, current, report) || is_node_forgotten(c, current))
         return true;
     if (llabs(waited_ms) < FIRST_WAIT_MS)
         return false;
@@ -339,8 +349,10 @@ bool instance_admit(struct gateways *all, const struct instance_report *r,
     enum decision decision = SERVE;
 
     continue_note(all->task.c, note, previous, current);
-    if (!previous)
+    if (!previous) {
         make_room(all, notes, current);
+        all->refresh_at = 0; /* has_stopped() waits for the next refresh. */
+    }
     if (!is_current)
         decision = decide(all, current, note, !have_same(note, previous, "run"));
     if (decision == SERVE && !is_current && !r->is_taken)

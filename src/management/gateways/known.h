@@ -81,6 +81,8 @@ struct gateways {
     json_t *tracked;
     json_t *heard[HEARD_KINDS], *fetched[HEARD_KINDS];
     int64_t refresh_at;
+    /* the wall-clock times at which the latest refresh and the latest successful one began */
+    int64_t fetching_ms, fetched_ms;
     struct list waiters; /* pending requests in relay.c, oldest first */
 };
 

@@ -133,6 +133,8 @@ static void adopt_notes(void *ctx, int result)
 {
     struct gateways *all = ctx;
 
+    if (!result)
+        all->fetched_ms = all->fetching_ms;
     for (enum heard_kind i = 0; i < HEARD_SHARED; i++) {
         if (!result)
             adopt_newer(all, i, all->fetched[i]);
@@ -146,6 +148,7 @@ void observations_refresh(struct gateways *all)
         control_now(all->task.c) < all->refresh_at)
         return;
     all->refresh_at = control_now(all->task.c) + REFRESH_MS;
+    all->fetching_ms = wall_ms(all);
     task_try_read(all, read_notes, adopt_notes);
 }
 
