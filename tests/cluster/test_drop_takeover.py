@@ -56,11 +56,14 @@ class DropSites(Sites):
         self.stop(self.second)
         self.lab.start(self.second)
 
-    def restore_and_fetch(self):
-        """Returns the subjects in "in" and in "restored-in"."""
+    def restore(self):
         shutil.rmtree(self.drop.folders)
         backup(self.second, 'restore', self.file, 'x400drop', prefix=self.second.prefix)
         self.drop.configure(control=str(self.second.socket))
+
+    def restore_and_fetch(self):
+        """Returns the subjects in "in" and in "restored-in"."""
+        self.restore()
         return self.drop.once().subjects('*/in'), self.drop.subjects('*/restored-in')
 
 
@@ -107,7 +110,13 @@ def test_folders_that_move_to_a_running_node_set_nothing_aside(cold):
     """That node rereads the reports of other nodes only from time to time."""
     sites = DropSites(cold, is_synchronous=False)
     cold.start(sites.second)
-    sites.drop.once()
+    with sites.drop:  # Unlike --once, the service reports its stop, which lets another copy take over.
+        sites.order('collected')
+        wait_for(lambda: sites.drop.subjects('*/in'), 'the first order')
+    assert sites.drop.take('carol')
     sites.save()
     sites.order('waiting')
-    assert sites.restore_and_fetch() == (['waiting'], [])
+    sites.restore()
+    with sites.drop:
+        wait_for(lambda: sites.drop.subjects('*/*in'), 'the second order')
+    assert (sites.drop.subjects('*/in'), sites.drop.subjects('*/restored-in')) == (['waiting'], [])
