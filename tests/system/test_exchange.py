@@ -55,8 +55,8 @@ def test_unknown_recipient_is_reported(world, mode):
 def test_a_malformed_recipient_costs_the_others_nothing(world, tmp_path):
     """An address with two surnames: its originator hears of it, and x400dump says what is wrong."""
     place, paris = Place('london'), Place('paris', country='FR')
-    mta = world.mta(place, site(place, [paris])).start()
     ann, bob = place.user('ann'), place.user('bob')
+    mta = world.mta(place, site(place, [(paris, {'originators': [ann]})])).start()
     octets = apdu.message(ann, [bob, '/G=Tom' + ann], 'X1', apdu.ipm(ann, [bob], 'Hello', b'x'))
     octets = octets.replace(b'\x81\x03Tom', b'\x80\x03Tom')
     with P1Client(place.address, place.port, source=paris.address) as client:

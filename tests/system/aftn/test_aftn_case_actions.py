@@ -165,8 +165,8 @@ def test_the_commands_in_a_case_work_with_two_gateways(circuit):
     wait_for(lambda: 'Case 1' in x.mta.run('--brief', 'mailbox', 'list', 'control')[1], 'the copy arrives')
     copy = x.mta.run('mailbox', 'read', 'control', 'last')[1]
     commands = re.findall(r'x400ctl ([^;\n]*)', f'{copy[copy.index("This is a copy"):]}\n{case["text"]}')
-    assert len(commands) == 3
+    assert len(commands) == 2
     for command in commands:
-        status, out, err = x.mta.run(*shlex.split(command.replace(' N ', ' 7 ')))
+        status, out, err = x.mta.run(*shlex.split(command))
         assert status == 0, (command, out, err)
     assert 'one of G1, G2' in shell(x, 'case', case['case'], status=1)
