@@ -304,7 +304,8 @@ def lose_the_site_while_the_standby_lags(site):
     site.standby.wait_until(
         f'''runuser -u postgres -- psql -Atc "SELECT 1 WHERE pg_last_wal_replay_lsn() >= '{position}'"''')
     with site.cut_line():
-        first = traffic.send_round()[0]
+        unreplicated = traffic.send_round()
+        first = unreplicated[0]
         cursor = send_and_poll(site)
         traffic.check()
         last = traffic.send('ann', 'tower')
@@ -314,6 +315,9 @@ def lose_the_site_while_the_standby_lags(site):
         site.main_host.save_journal()
         site.lose_active_site()
     site.ledger.excuse(last, MISSING, 'Everything that the standby had not received')
+    for entry in unreplicated:
+        if entry.path.source in AFTN:
+            site.ledger.excuse(entry, [Kind.DUPLICATE], 'had already delivered in that period')
     take_over(site)
 
     span = wait_for(lambda: site.ctl('status').get('lost-span'), 'the loss is reported', PATIENCE, every=1)
