@@ -200,7 +200,8 @@ def packed(world):
         assert journal.rows(x.gateway, "plans WHERE rejected_addressees = 'BAAAFTAA '") == 1
         assert journal.value(x.gateway, 'PRAGMA integrity_check') == 'ok'
         assert set(journal.value(x.gateway, 'SELECT group_concat(kind) FROM kept').split(',')) <= {
-            'settings', 'seal', 'tallies', 'silent', 'counted', 'order', 'clock', 'file-names', ''}
+            'settings', 'seal', 'tallies', 'silent', 'counted', 'order', 'clock', 'file-names', 'admission',
+            ''}
 
 
 def progress(gateway):
