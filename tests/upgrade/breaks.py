@@ -27,7 +27,8 @@ BREAKS = {
         ('mail-api', '/part parameters.exact is gone')],
     'A text must fit its declared encoding': [],
     'Internet mail gateways always rewrite senders': [
-        ('classes', '/rewrite-senders is gone'), ('json-of-a-site', r'\.rewrite-senders\b')],
+        ('classes', '/rewrite-senders is gone'), ('json-of-a-site', r'\.rewrite-senders\b'),
+        (STORED, '/rewrite-senders is gone')],
     'Your own domain in accept-from does not admit the Internet': [],
     'x400gw trusts no sender while Postfix trusts all of mynetworks': [],
     'A new SWIM gateway treats broker addresses as queues': [('classes', '/default-kind/default: ')],

@@ -5,6 +5,7 @@ import pytest
 from harness.mta import wait_for
 from harness.p1client import P1Error
 from upgrade import monitoring, recording
+from upgrade.breaks import unintended
 from upgrade.compare import missing
 from upgrade.monitoring import ANN, CARL, DAY, NEW_PASSWORD, PARIS, connect
 
@@ -18,7 +19,7 @@ def upgraded(world, request):
 
 def test_the_state_is_complete_and_the_statistics_continue(upgraded):
     mta, calendar, was = upgraded
-    assert not missing(was['state'], monitoring.stored_state(mta))
+    assert not unintended(missing(was['state'], monitoring.stored_state(mta)))
     monitoring.receive_from_paris(mta, calendar, CARL, ANN, 'after the upgrade')
     received = was['state']['traffic']['received'] + 1
     wait_for(lambda: monitoring.traffic(mta)['received'] == received, 'the statistics continue')
