@@ -84,6 +84,7 @@ static void rights_follow_methods(void **state)
                        strcmp(routes[i].path, "/v1/mailboxes/stream") == 0 ||
                        strcmp(routes[i].path, "/v1/accounts") == 0 ||
                        strcmp(routes[i].path, "/v1/aftn/export") == 0 ||
+                       strcmp(routes[i].path, "/v1/aftn/last-relayed") == 0 ||
                        strcmp(routes[i].path, "/v1/archive/mbox") == 0 ||
                        strcmp(routes[i].path, "/v1/archive") == 0 ||
                        strncmp(routes[i].path, "/v1/archive/{id}", 16) == 0 ||

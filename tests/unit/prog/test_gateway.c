@@ -134,10 +134,13 @@ static void rows_expire_by_their_table(void **unused)
             state_put(gateway.state, &mapping_tables[table], SLICE_LIT("key"), SLICE_NONE), X4_OK);
     let_time_pass((int64_t)MIXER_SENT_DAYS * DAY_MS);
     assert_true(!has_row(&mapping_tables[MIXER_SENT]) && has_row(&mapping_tables[MIXER_IDS]));
-    now += (int64_t)36500 * DAY_MS; /* a jump, after which expiry waits for an hour */
+    now += (int64_t)36500 * DAY_MS; /* a jump, which counts only after a week */
     state_sweep(gateway.state);
     assert_true(has_row(&mapping_tables[MIXER_IDS]));
-    let_time_pass(HOUR_MS);
+    let_time_pass(DAY_MS);
+    state_sweep(gateway.state);
+    assert_true(has_row(&mapping_tables[MIXER_IDS]));
+    let_time_pass(6 * (int64_t)DAY_MS);
     state_sweep(gateway.state);
     elapsed_ms = 0;
     now = start;
