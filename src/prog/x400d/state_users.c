@@ -63,10 +63,21 @@ static bool print_processes_with_open_files(const char *directory)
     return printed != 0;
 }
 
-/* SQLite locks with fcntl(), and x400drop with flock(), which does not tell who has the lock. */
+/* Returns a lock on the part of the file that begins at `start`, or one of the type F_UNLCK. */
+static struct flock lock_from(int fd, off_t start)
+{
+    struct flock lock = {.l_type = F_WRLCK, .l_start = start};
+
+    if (fcntl(fd, F_GETLK, &lock))
+        lock.l_type = F_UNLCK;
+    return lock;
+}
+
+/* Only SQLite's locks name their process. A gateway's own lock on the first octet does not, and
+ * neither does x400drop's flock(). */
 static void print_lock_holder(const char *directory, const char *name)
 {
-    struct flock lock = {.l_type = F_WRLCK};
+    struct flock lock;
     char path[PATH_MAX];
     int fd;
 
@@ -74,8 +85,9 @@ static void print_lock_holder(const char *directory, const char *name)
     fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
     if (fd < 0)
         return;
-    if (fcntl(fd, F_GETLK, &lock))
-        lock.l_type = F_UNLCK;
+    lock = lock_from(fd, 1);
+    if (lock.l_type == F_UNLCK)
+        lock = lock_from(fd, 0);
     if (lock.l_type != F_UNLCK && lock.l_pid > 0)
         printf("process %ld\n", (long)lock.l_pid);
     else if (lock.l_type != F_UNLCK || (flock(fd, LOCK_SH | LOCK_NB) && errno == EWOULDBLOCK))
