@@ -38,8 +38,6 @@ json_t *x400_ping_refusal(const struct x400_ping *p, struct x400_failure failure
 
     if (p->is_anonymous)
         profile.remote_name = p->host;
-    if (summary)
-        failure.mismatch = NULL;
     refusal = x400_failure_json(&failure, &profile);
     if (!summary)
         return refusal;
