@@ -48,6 +48,7 @@ def check_mail(s, inward=True):
         s.inward()
     s.outward()
     wait_for(lambda: arrived(s) == (before[0] + inward, before[1] + 1), 'the mail arrives')
+    s.mta.wait_idle()
 
 
 def state_of(program):
@@ -165,16 +166,23 @@ def test_a_gateway_asks_again_after_a_boot(s):
     check_mail(s)
 
 
+def kill_when_idle(s):
+    """Mail that has arrived but is not yet confirmed would be repeated by an older state."""
+    s.program.stop()
+    s.start()
+    s.program.kill()
+
+
 @pytest.mark.parametrize('kind', [Folders, Internet, Swim])
 def test_a_directory_that_is_replaced_and_put_back_needs_no_step(s):
     state = state_of(s.program)
     original = state.with_name('original')
-    s.program.kill()
+    kill_when_idle(s)
     state.rename(original)
     shutil.copytree(original, state, symlinks=True)
     s.start()
     check_mail(s)
-    s.program.kill()
+    kill_when_idle(s)
     shutil.rmtree(state)
     original.rename(state)
     s.start()
