@@ -42,13 +42,19 @@ static bool is_letter_at(struct slice text, size_t at)
     return at < text.len && (ascii_is_alnum(text.p[at]) || text.p[at] >= 0x80);
 }
 
+static bool is_between_letters(struct slice text, size_t at)
+{
+    return at > 0 && is_letter_at(text, at - 1) && is_letter_at(text, at + 1);
+}
+
 /* A joiner between two letters belongs to the word, as in "Ann-Marie". */
 static bool is_in_word(struct slice text, size_t at, const char *joiners)
 {
     if (is_letter_at(text, at))
         return true;
-    return at > 0 && is_letter_at(text, at - 1) && is_letter_at(text, at + 1) && text.p[at] &&
-           strchr(joiners, text.p[at]);
+    if (!is_between_letters(text, at))
+        return false;
+    return text.p[at] != '\0' && strchr(joiners, text.p[at]);
 }
 
 static bool splits_word(struct slice text, size_t at, const char *joiners)
