@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sets the gateway's admission, and remembers it for a restart (applicant.h). */
+/* Records whether x400d accepts this copy of the gateway, also across a restart (applicant.h). */
 #include "gateway/applicant.h"
 
 #include "base/json.h"
