@@ -4,5 +4,6 @@ export * from './mta';
 export * from './operator';
 export { until } from './process';
 export * from './suite';
+export * from './used-site';
 export * from './world';
 export { certify } from './certificate';

@@ -66,6 +66,8 @@ export class Mta {
   readonly socket: string;
   /** The site file of the first start. */
   objects: Record<Api.Dn, Attributes> = { '/o=Acme': {} };
+  /** Further environment variables for x400d. */
+  environment: Record<string, string> = {};
   private daemon?: Daemon;
   private loadAddress?: string;
 
@@ -134,7 +136,7 @@ export class Mta {
     };
     writeFileSync(seed, JSON.stringify({ objects }, null, 1));
     writeFileSync(`${directory}/node.yaml`, JSON.stringify(settings, null, 1));
-    this.daemon = new Daemon('x400d', `${directory}/node.yaml`);
+    this.daemon = new Daemon('x400d', `${directory}/node.yaml`, this.environment);
     await this.daemon.ready(() => this.api('GET /v1/status').catch(() => null));
     return this;
   }

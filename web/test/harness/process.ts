@@ -56,8 +56,10 @@ export class Daemon {
   constructor(
     private name: string,
     configuration: string,
+    environment: Record<string, string> = {},
   ) {
-    this.child = spawn(program(name), ['-c', configuration]);
+    const env = { ...process.env, ...environment };
+    this.child = spawn(program(name), ['-c', configuration], { env });
     const keep = (text: unknown) => (this.output = (this.output + String(text)).slice(-8000));
     running.add(this.child);
     this.child.on('error', keep).on('close', () => running.delete(this.child));
