@@ -57,5 +57,5 @@ def test_every_field_is_logged(bed):
                                                         'last-trace': last_trace(relayed)}))
     assert_logged(bed, delivered, began, ('report-delivered', {'mailbox': bed.here.mailbox('ann')}))
     found = Api(bed.iut).get('/v1/track/search', filter='from:tess')
-    assert found['retention-days'] == 30
+    assert found['retention-days'] == 62
     assert [(m['content-type'], m['last-trace']) for m in found['items']] == [('P22', last_trace(sent))]

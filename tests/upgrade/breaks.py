@@ -44,6 +44,7 @@ BREAKS = {
     'A connector keeps the source address that its partner has accepted': [],
     'Older connectors get the defaults of `body-parts` and `keep-order`': [],
     'A second copy of a gateway or of drop folders stays refused': [],
+    'Tracking keeps 62 days': [('classes', 'tracking-retention/default')],
     'A store that has been copied is refused': [],
 }
 

@@ -109,6 +109,16 @@ void show_list(const json_t *list, const struct column *columns, const char *emp
  * is NULL. On a terminal, a row that is too wide uses two lines and is truncated. Output to a pipe
  * or file is never truncated. */
 void table_end(struct table *table, const char *empty);
+/* A column of a CSV listing. The member "time-ms" is written in UTC, as 2030-12-24T18:00:00Z. */
+struct csv_column {
+    const char *title; /* NULL ends the list */
+    const char *member;
+    bool is_of_part; /* The member belongs to a part of the row's object, such as a recipient. */
+};
+void csv_print_header(const struct csv_column *columns);
+void csv_print_row(const struct csv_column *columns, const json_t *row, const json_t *part);
+/* Prints a text, which may be NULL, and then a comma or the end of the row. */
+void csv_print_cell(const char *text, bool is_last);
 /* Prints a text and a newline, with the cursor already at column "indent". On a terminal the text
  * is wrapped at spaces, and continuation lines get the same indent. */
 void print_wrapped(const char *text, int indent);

@@ -210,7 +210,7 @@ static const struct conf_attribute server_attributes[] = {
       "How long received messages are remembered for duplicate detection; a remote MTA may resend "
       "a message days later",
       .group = "Records"),
-    A("tracking-retention", INT, 1, 3650, "30", "d", LIVE, 0, "How long tracking records are kept"),
+    A("tracking-retention", INT, 1, 3650, "62", "d", LIVE, 0, "How long tracking records are kept"),
     A("track-subjects", BOOL, 0, 0, "true", "", LIVE, 0,
       "Store the subject, content identifier and Message-ID in tracking records, so that users "
       "with access to message contents can search for them"),

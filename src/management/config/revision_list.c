@@ -4,6 +4,7 @@
  * parts. So the reading thread prints the answer part by part, and the event loop only passes the
  * text on. */
 #include "base/error.h"
+#include "base/json_time.h"
 #include "conf/directory/history.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
@@ -21,9 +22,10 @@ struct reader {
     struct admin_query query; /* only its params and id */
     json_t *record;           /* of the revision that is being read */
     struct admin_difference difference;
-    int64_t left;   /* revisions or changes that may still be printed */
-    int64_t before; /* a list goes on before this revision */
-    json_t *sum;    /* of a comparison, see conf_change_add() */
+    int64_t left;      /* revisions or changes that may still be printed */
+    int64_t before;    /* a list goes on before this revision */
+    int64_t before_ms; /* the time of that revision */
+    json_t *sum;       /* of a comparison, see conf_change_add() */
     bool incomplete;
 };
 
@@ -85,7 +87,11 @@ static void reply_in_steps(struct reader *r, const char *opening,
 static bool is_searched(const struct reader *r)
 {
     const char *text = admin_query_text(&r->query, "search");
+    const int64_t time_ms = x4_json_int(r->record, "time-ms");
 
+    if (time_ms < admin_query_int(&r->query, "since-ms", 0) ||
+        time_ms >= admin_query_int(&r->query, "until-ms", INT64_MAX))
+        return false;
     return !text || strcasestr(x4_json_text_or(r->record, "user", ""), text) ||
            strcasestr(x4_json_text_or(r->record, "comment", ""), text) ||
            strcasestr(x4_json_text_or(r->record, "summary", ""), text);
@@ -135,13 +141,27 @@ static bool list_revision(struct reader *r, struct buf *out)
     return true;
 }
 
+/* Revision 1 is the initial configuration, so a complete history of changes begins with 2. */
+static void end_list(const struct reader *r, struct buf *out)
+{
+    const int64_t since_ms = admin_query_int(&r->query, "since-ms", INT64_MAX);
+
+    buf_text(out, "],\"next\":null");
+    if (r->before > 2 && since_ms < r->before_ms)
+        buf_printf(out,
+                   ",\"notice\":\"The period is incomplete: the revisions before %lld (%s) are no "
+                   "longer kept.\"",
+                   (long long)r->before, utc_text(r->before_ms).text);
+    buf_u8(out, '}');
+}
+
 static bool list_more(struct reader *r, struct buf *out)
 {
     const int error =
         r->record ? X4_OK : revision_find(&r->revisions, r->before - 1, &r->record, &r->difference);
 
     if (error == X4_ENOTFOUND)
-        buf_text(out, "],\"next\":null}");
+        end_list(r, out);
     else if (error)
         out->error = error;
     else if (!r->left)
@@ -150,6 +170,7 @@ static bool list_more(struct reader *r, struct buf *out)
         return false;
     if (!is_searched(r) || list_revision(r, out)) {
         r->before = r->difference.revision;
+        r->before_ms = x4_json_int(r->record, "time-ms");
         x4_json_replace(&r->record, NULL);
     }
     return true;

@@ -7,6 +7,7 @@
 #include "management/search/clues.h"
 #include "management/search/internet.h"
 #include "management/tracking/fields.h"
+#include "management/tracking/renamed_connectors.h"
 #include "mta/retain/track.h"
 
 #define ORIGINATOR_LABEL "\"originator\":\""
@@ -14,7 +15,7 @@
 /* Returns clues that are the actions which can lead to the term's outcomes. */
 static struct clue *clues_of_outcome(struct tracking_search *t, const struct filter_term *term)
 {
-    struct clue **list = &t->outcome_clues[term->values->index];
+    struct clue **list = &t->term_clues[term->values->index];
     const char *action, *outcome;
 
     if (*list)
@@ -245,7 +246,7 @@ static bool may_match(struct tracking_search *t, const struct filter_term *term,
     case FILED: return may_be_in_arrival(t, clues_of_text(s, term), arrival->record.detail);
     case FROM: return may_have_originator(t, term, arrival);
     case TO: return may_have_recipient(t, term, arrival);
-    case CONNECTOR: return may_be_in_any_record(t, clues_of_text(s, term), arrival);
+    case CONNECTOR: return may_be_in_any_record(t, renamed_connectors_clues(t, term), arrival);
     case OUTCOME: return may_have_outcome(t, term, arrival);
     case SUBJECT: return may_have_subject(s, term, &arrival->record);
     case FILTER_ANY_FIELD: return may_have_bare_word(t, term, arrival);

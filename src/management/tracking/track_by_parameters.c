@@ -155,11 +155,6 @@ static int spell_term(const struct control *c, const char *field, const char *wa
     return error;
 }
 
-static json_t *end_page(struct search *s)
-{
-    return json_pack("{s:o?}", "next", s->next ? json_integer(s->next) : NULL);
-}
-
 static void answer_messages(struct control *c, const struct admin_query *query,
                             struct admin_reply *reply)
 {
@@ -178,7 +173,7 @@ static void answer_messages(struct control *c, const struct admin_query *query,
         admin_reply_error(reply, error, "%s",
                           why.len && buf_cstr(&why) ? buf_cstr(&why) : x4_strerror(error));
     else
-        t = tracking_begin(c, buf_cstr(&filter), reply);
+        t = tracking_begin(c, buf_cstr(&filter), query, reply);
     buf_free(&filter);
     buf_free(&why);
     if (!t)
@@ -186,10 +181,8 @@ static void answer_messages(struct control *c, const struct admin_query *query,
     t->recipients_limit = SIZE_MAX;
     t->search.since_ms = admin_query_int(query, "since-ms", 0);
     t->search.until_ms = admin_query_int(query, "until-ms", INT64_MAX);
-    search_read_page(&t->search, query);
     t->search.cursor = admin_query_int(query, "before", 0);
     t->search.opening = "{\"messages\":[";
-    t->search.rest = end_page;
     search_answer(&t->search);
 }
 

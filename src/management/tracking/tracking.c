@@ -13,10 +13,12 @@
 #include "api/spec/rights.h"
 #include "base/error.h"
 #include "base/json.h"
+#include "base/json_time.h"
 #include "base/limits.h"
 #include "management/common/handlers.h"
 #include "management/tracking/fields.h"
 #include "management/tracking/prefilter.h"
+#include "management/tracking/renamed_connectors.h"
 #include "mta/retain/track.h"
 #include "store/batch.h"
 #include "ua/failure_cause.h"
@@ -51,7 +53,8 @@ static const struct filter_field fields[] = {
     [OUTCOME] = {"outcome", FILTER_WORD,
                  "on-its-way|held|sent|delivered|expanded|not-delivered|refused|returned|deleted|"
                  "cancelled|dead-letter|redirected|report-overdue",
-                 "outcome for any recipient", .synonyms = shown_outcomes},
+                 "outcome for any recipient, or for those that to: names",
+                 .synonyms = shown_outcomes},
     [CONNECTOR] = {"connector", FILTER_TEXT, NULL,
                    "connector over which it was received or relayed"},
     {0},
@@ -64,37 +67,65 @@ static struct tracking_search *tracking_of(struct search *s)
 
 /* ---- the filter ------------------------------------------------------------------------------ */
 
-static bool test_outcome(const json_t *recipient, const struct filter_term *term)
-{
-    if (x4_json_int(recipient, "overdue-ms") && search_text_matches(term, "report-overdue"))
-        return true;
-    return search_text_matches(term, x4_json_text(recipient, "outcome"));
-}
-
-static bool test_recipients(struct search *s, const json_t *json, size_t field,
-                            const struct filter_term *term)
+static bool test_recipients(struct search *s, const json_t *json, const struct filter_term *term)
 {
     JSON_FOR(r, json_object_get(json, "recipients")) {
         const char *address = json_is_string(r) ? json_string_value(r) : x4_json_text(r, "address");
 
-        if (field == OUTCOME ? test_outcome(r, term) : search_address_matches(s, term, address))
+        if (search_address_matches(s, term, address))
             return true;
     }
     return false;
 }
 
-static bool connector_matches(const struct filter_term *term, const char *dn)
+/* With "to:bob outcome:not-delivered", the user asks about Bob's copy and not about the others. */
+static bool is_asked_about(struct search *s, const json_t *recipient)
 {
-    return dn && search_name_matches(term, slice_str(conf_dn_leaf(dn)));
+    bool names_recipients = false;
+
+    for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
+        if (t->field != TO || t->negated)
+            continue;
+        if (search_address_matches(s, t, x4_json_text(recipient, "address")))
+            return true;
+        names_recipients = true;
+    }
+    return !names_recipients;
 }
 
-static bool test_connectors(const json_t *message, const struct filter_term *term)
+static bool test_outcomes(struct search *s, const json_t *message, const struct filter_term *term)
 {
     JSON_FOR(r, json_object_get(message, "recipients")) {
-        if (connector_matches(term, x4_json_text(r, "connector")))
+        const bool has_outcome =
+            search_text_matches(term, x4_json_text(r, "outcome")) ||
+            (x4_json_int(r, "overdue-ms") && search_text_matches(term, "report-overdue"));
+
+        if (has_outcome && is_asked_about(s, r))
             return true;
     }
-    return connector_matches(term, x4_json_text(message, "source"));
+    return false;
+}
+
+static bool is_overdue(struct search *s, const json_t *message)
+{
+    JSON_FOR(r, json_object_get(message, "recipients")) {
+        if (x4_json_int(r, "overdue-ms") && is_asked_about(s, r))
+            return true;
+    }
+    return false;
+}
+
+static bool test_connectors(struct search *s, const json_t *message, const struct filter_term *term)
+{
+    const struct tracking_search *t = tracking_of(s);
+
+    JSON_FOR(r, json_object_get(message, "recipients")) {
+        if (renamed_connectors_match(t, term, x4_json_text(r, "connector"),
+                                     x4_json_int(r, "time-ms")))
+            return true;
+    }
+    return renamed_connectors_match(t, term, x4_json_text(message, "source"),
+                                    x4_json_int(message, "time-ms"));
 }
 
 static bool needs_whole_message(size_t field)
@@ -110,8 +141,8 @@ static bool test_envelope(struct search *s, const json_t *json, size_t field,
 
     if (field == CONTENT_ID && !tracking_of(s)->shows_private_members)
         return false;
-    if (field == TO || field == OUTCOME)
-        return test_recipients(s, json, field, term);
+    if (field == TO)
+        return test_recipients(s, json, term);
     if (field == FROM)
         return search_address_matches(s, term, text);
     return search_text_matches(term, field == PRIORITY && !text ? "normal" : text);
@@ -160,9 +191,11 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     if (field == SINCE || field == UNTIL)
         return !term->negated; /* The arrival has decided that already. */
     if (field == OVERDUE)
-        return search_text_matches(term, row->message->overdue_ms ? "yes" : "no");
+        return search_text_matches(term, is_overdue(s, row->message->json) ? "yes" : "no");
+    if (field == OUTCOME)
+        return test_outcomes(s, row->message->json, term);
     if (field == CONNECTOR)
-        return test_connectors(row->message->json, term);
+        return test_connectors(s, row->message->json, term);
     return test_envelope(s, row->message->json, field, term);
 }
 
@@ -244,8 +277,10 @@ static int scan_arrivals(struct search *s, struct store *reader)
     const char *key = tracking_of(s)->key;
     struct scan scan = {s, NULL};
     int64_t before = s->cursor;
-    int error;
+    int error = renamed_connectors_read(tracking_of(s), reader);
 
+    if (error)
+        return error;
     if (key)
         return store_scan_track_after(reader, slice_str(key), s->cursor, take_if_relevant, &scan);
     error = before ? X4_OK : store_find_track_since(reader, s->until_ms, &before);
@@ -448,6 +483,7 @@ void tracking_clear(struct search *s)
 {
     tracked_message_end(&tracking_of(s)->message);
     arena_free(&tracking_of(s)->texts);
+    json_decref(tracking_of(s)->connector_histories);
 }
 
 void *tracking_new(struct control *c, const struct search_source *source, const char *filter,
@@ -497,19 +533,32 @@ static bool asks_for_reports(const struct filter *filter)
     return false;
 }
 
-/* Rows show their subjects only if the filter searches subjects or message identifiers, or if the
- * request asks for them. Such a search is logged for the audit trail. */
-static void reveal_subjects(struct tracking_search *t, struct control *c, struct admin_reply *reply)
+/* A search without a period also reaches past the retention, but promises no complete period. */
+static json_t *describe_expired_period(const struct search *s, int64_t days)
 {
-    if (t->shows_subjects)
-        return;
-    t->shows_subjects = true;
-    LOG_EVENT(mta_log(control_mta(c)), t->search.now_ms, EVENT_SUBJECTS_SEARCHED,
-              EV_STR("user", admin_reply_user(reply)));
+    const int64_t kept_since_ms = s->now_ms - days * DAY_MS;
+    const bool has_period = s->since_ms > 0 || s->until_ms < INT64_MAX;
+
+    if (!has_period || s->since_ms >= kept_since_ms)
+        return NULL;
+    return json_sprintf("The period is incomplete: tracking records are kept for %lld day%s "
+                        "(tracking-retention), so messages from before %s are missing.",
+                        (long long)days, days == 1 ? "" : "s", utc_text(kept_since_ms).text);
 }
 
+static json_t *end_page(struct search *s)
+{
+    const int64_t days = conf_int(tracking_of(s)->server, "tracking-retention");
+
+    return json_pack("{s:I, s:o*, s:o?}", "retention-days", (json_int_t)days, "notice",
+                     describe_expired_period(s, days), "next",
+                     s->next ? json_integer(s->next) : NULL);
+}
+
+/* Rows show their subjects only if the filter searches subjects or message identifiers, or if the
+ * request asks for them. Such a search is logged for the audit trail. */
 struct tracking_search *tracking_begin(struct control *c, const char *filter,
-                                       struct admin_reply *reply)
+                                       const struct admin_query *query, struct admin_reply *reply)
 {
     static const struct search_source source = {sizeof(struct tracking_search), fields,
                                                 tracking_clear};
@@ -519,31 +568,26 @@ struct tracking_search *tracking_begin(struct control *c, const char *filter,
     if (!t)
         return NULL;
     t->search.pass = &pass;
+    t->search.rest = end_page;
+    search_read_page(&t->search, query);
+    t->recipients_limit = admin_query_flag(query, "all-recipients") ? SIZE_MAX : RECIPIENTS_MOST;
     t->lists_reports = asks_for_reports(t->search.filter);
-    if (search_uses_contents(&t->search))
-        reveal_subjects(t, c, reply);
+    t->shows_subjects = search_uses_contents(&t->search) ||
+                        (admin_query_flag(query, "subjects") && (t->rights & API_CONTENTS));
+    if (t->shows_subjects)
+        LOG_EVENT(mta_log(control_mta(c)), t->search.now_ms, EVENT_SUBJECTS_SEARCHED,
+                  EV_STR("user", admin_reply_user(reply)));
     return t;
-}
-
-static json_t *end_page(struct search *s)
-{
-    return json_pack("{s:I, s:o?}", "retention-days",
-                     (json_int_t)conf_int(tracking_of(s)->server, "tracking-retention"), "next",
-                     s->next ? json_integer(s->next) : NULL);
 }
 
 void control_track_messages(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const char *mts_id = admin_query_text(query, "mts-id");
-    struct tracking_search *t = tracking_begin(ctx, admin_query_text(query, "filter"), reply);
+    struct tracking_search *t =
+        tracking_begin(ctx, admin_query_text(query, "filter"), query, reply);
 
     if (!t)
         return;
-    if (admin_query_flag(query, "subjects") && (t->rights & API_CONTENTS))
-        reveal_subjects(t, ctx, reply);
-    search_read_page(&t->search, query);
-    t->search.rest = end_page;
-    t->recipients_limit = RECIPIENTS_MOST;
     if (!mts_id || tracking_read_id(t, mts_id, reply))
         search_answer(&t->search);
     else

@@ -36,12 +36,13 @@ struct tracking_search {
     const char *key;              /* text form of wanted; NULL if the parameter is absent */
     size_t recipients_limit;      /* maximum number of recipients shown per message */
     bool lists_reports;           /* the filter requests reports with kind:report */
-    bool shows_subjects;          /* rows have subject and ipm; see reveal_subjects() */
+    bool shows_subjects;          /* rows have subject and ipm; see tracking_begin() */
     bool shows_private_members;   /* see mta_track_remove_private() */
     unsigned rights;              /* the client's API permissions */
     bool is_at_report;            /* the records currently being listed belong to a report */
 
-    struct clue *outcome_clues[FILTER_VALUES_MAX]; /* for prefilter.c */
+    struct clue *term_clues[FILTER_VALUES_MAX]; /* of terms for an outcome or a connector */
+    json_t *connector_histories;                /* for renamed_connectors.c */
 
     /* The message being read, which may span several batches. */
     struct tracked_message message;
@@ -64,7 +65,7 @@ bool tracking_read_id(struct tracking_search *t, const char *text, struct admin_
 /* Returns true if the record matches the "mts-id" parameter, or if that parameter is absent. */
 bool tracking_is_wanted(const struct tracking_search *t, const struct store_track *record);
 
-/* Sets up the search that /v1/track/search and /v1/track share. The caller still has to set the
- * page and the form of the answer. */
+/* Sets up the search that /v1/track/search and /v1/track share, with their common parameters. The
+ * caller still has to set the form of the answer. */
 struct tracking_search *tracking_begin(struct control *c, const char *filter,
-                                       struct admin_reply *reply);
+                                       const struct admin_query *query, struct admin_reply *reply);

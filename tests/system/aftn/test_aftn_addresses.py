@@ -339,7 +339,7 @@ def test_what_setup_makes(centre):
     assert pace == [5, 5, 2] and connector['keep-order'] and connector['extensions'] == 'all'
     assert server['archive'] and server['message-timeout-urgent'] == 7 * 1440
     assert 'message-timeout-non-urgent' not in server
-    for days, kinds in (29, ['records-cut', 'aftn-duty']), (30, []):
+    for days, kinds in (29, ['records-cut', 'aftn-duty']), (30, ['records-cut']), (62, []):
         done = centre.ctl('set', '--dry-run', connector['stack'].rsplit('/', 1)[0],
                           f'tracking-retention={days}')
         assert [harm['kind'] for harm in done.get('harms', [])] == kinds

@@ -120,7 +120,7 @@ def test_a_shorter_retention_shows_the_count_and_asks(world):
         status, screen = at_terminal(mta, 'set', name, f'{attribute}=2')
         assert status == 1 and re.search(rf'permanently deleted: {count}\b', screen), screen
     assert 'permanently deleted:' not in at_terminal(mta, 'set', server, 'tracking-retention=20')[1]
-    assert at_terminal(mta, 'set', server, 'tracking-retention=40')[0] == 0
+    assert at_terminal(mta, 'set', server, 'tracking-retention=70')[0] == 0
     status, screen = at_terminal(mta, 'set', server, 'archive-retention=2', answer='y')
     assert status == 0 and screen.count(PROMPT) == 1
 

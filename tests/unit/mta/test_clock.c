@@ -112,7 +112,7 @@ static void what_was_written_while_behind_lasts_its_time(void **state)
     bench_skip(b, DAYS(1));
     bench_advance(b, MINUTES(1));
     assert_int_equal(bench_queued(b, TO_PARIS), 0);
-    bench_skip(b, DAYS(31));
+    bench_skip(b, DAYS(63));
     bench_submit(b, &(struct letter){.originator = JIM, .recipients = {BOB}}, SLICE_LIT("new"));
     bench_advance(b, MINUTES(1));
     assert_int_equal(bench_entries(b, BOX_ANN), 0);

@@ -141,7 +141,7 @@ static void the_content_is_known_as_long_as_the_message_is_tracked(void **state)
     struct bench *b = *state;
     const struct mts_identifier id = send_order(b);
 
-    pass_days(b, 20);
+    pass_days(b, 61);
     offer(b, from(JIM), &id, CONVERTED);
     assert_counts(b, 1, 0, 0);
     offer(b, from(JIM), &id, ORDER);
@@ -154,8 +154,8 @@ static void a_tracked_message_without_marks_is_relayed(void **state)
     struct bench *b = *state;
     const struct mts_identifier id = send_order(b);
 
-    bench_change(b, SERVER, "{\"tracking-retention\": 60}");
-    pass_days(b, 40);
+    bench_change(b, SERVER, "{\"tracking-retention\": 90}");
+    pass_days(b, 70);
     offer(b, from(JIM), NULL, ORDER);
     offer(b, from(JIM), &id, FORGED);
     assert_counts(b, 0, 0, 2);
@@ -232,7 +232,7 @@ static void mail_that_outlives_its_records_can_be_released(void **state)
     struct bench *b = *state;
     const struct mts_identifier id = send_order(b);
 
-    pass_days(b, 32);
+    pass_days(b, 64);
     offer(b, from(JIM), &id, ORDER);
     bench_restart(b);
     release_only_item(b);

@@ -49,7 +49,7 @@ static void fill_archive(struct bench *b)
     row.envelope = SLICE_LIT("{}");
     for (int i = 0; i < ROWS; i++) {
         row.id = store_new_id(b->store);
-        row.delivered_ms = mta_wall(b->mta) + DAY_MS * (i == 1 ? 40 : i >= ROWS - 3 ? 2 : 0);
+        row.delivered_ms = mta_wall(b->mta) + DAY_MS * (i == 1 ? 72 : i >= ROWS - 3 ? 34 : 0);
         store_put_delivery(txn, &row);
     }
     store_commit(&txn, NULL, NULL);
@@ -67,7 +67,7 @@ static void nothing_is_removed_in_the_first_hour(void **state)
     fill_archive(b);
     rows = bench_entries(b, MTA_ARCHIVE);
     bench_change(b, mta_server(b->mta)->dn, "{\"archive\": false}");
-    bench_skip(b, 31 * DAY_MS);
+    bench_skip(b, 63 * DAY_MS);
     mta_clock_save_if_due(b->mta); /* The days were running time, not a jump of the clock. */
     store_flush(b->store);
     bench_crash(b);

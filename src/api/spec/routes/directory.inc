@@ -84,6 +84,8 @@ CALL(GET, "/v1/revisions", VIEW, NONE, JSON, revisions, HERE(STORE),
      "List configuration revisions, newest first",
      PARAMS({"object", "string", "only revisions that affect the object with this DN"},
             {"search", "string", "text to find in the user name, comment or summary"},
+            {"since-ms", "integer", "at or after this time", .is_time = true},
+            {"until-ms", "integer", "before this time", .is_time = true},
             {"limit", "integer", "maximum number to return; default 50", 1, 1000},
             {"cursor", "integer", "the 'next' value from the previous page", 1}))
 CALL(GET, "/v1/revisions/compare", VIEW, NONE, JSON, revisions_compare, HERE(STORE),

@@ -2,6 +2,9 @@
 /* The routes of the API that track messages, and that list, search, follow and acknowledge events.
  * ../routes.inc explains the rows. */
 
+#define TRACK_SUBJECTS                                                                             \
+    {"subjects", "boolean",                                                                        \
+     "include subjects if the user may read message contents; logged as event 20212"}
 CALL(GET, "/v1/track", VIEW, NONE, JSON, track, HERE(STORE),
      "Get the tracking records of a message, or without mts-id search messages, newest first",
      LENIENT,
@@ -14,7 +17,8 @@ CALL(GET, "/v1/track", VIEW, NONE, JSON, track, HERE(STORE),
             {"before", "integer",
              "the 'next' value from the previous response", .unless = "mts-id"},
             {"limit", "integer", "maximum number of messages, 1..1000; default 100", 1, 1000,
-             .unless = "mts-id"}))
+             .unless = "mts-id"},
+            TRACK_SUBJECTS))
 CALL(GET, "/v1/events", VIEW, NONE, JSON, events, HERE(STORE),
      "List stored events, oldest first", LENIENT,
      PARAMS({"after", "integer", "events after this number; default: the newest events"},
@@ -35,8 +39,8 @@ CALL(GET, "/v1/track/search", VIEW, NONE, JSON, track_messages, HERE(STORE),
      PARAMS(SEARCH_FILTER, SEARCH_CURSOR, SEARCH_LIMIT,
             {"mts-id", "string",
              "only this MTS identifier, in any common notation, or its local part"},
-            {"subjects", "boolean",
-             "include subjects if the user may read message contents; logged as event 20212"}))
+            TRACK_SUBJECTS,
+            {"all-recipients", "boolean", "list every recipient, instead of 1000 per message"}))
 CALL(GET, "/v1/track/fields", VIEW, NONE, JSON, track_fields, HERE(ALWAYS),
      "List the filter fields for message tracking")
 CALL(GET, "/v1/events/search", VIEW, NONE, JSON, event_search, HERE(STORE),

@@ -324,7 +324,9 @@ declare namespace Api {
     'POST /v1/sheet': { headers: Preconditions; body: string; answer: ChangeResult };
     'GET /v1/sources': { answer: Record<string, SourceRun> };
     'POST /v1/sources': { answer: Record<string, SourceRun> };
-    'GET /v1/revisions': { answer: { items: Revision[]; next: string | null } };
+    'GET /v1/revisions': {
+      answer: { items: Revision[]; notice?: ExpiryNotice; next: string | null };
+    };
     'GET /v1/revisions/{id}': { answer: Revision };
     'GET /v1/revisions/compare': {
       answer: {

@@ -244,9 +244,12 @@ declare namespace Api {
      */
     reference?: string;
     recipients: TrackedRecipient[];
-    /** The number of recipients omitted. A search lists at most 1000 per message. */
+    /** The number of recipients omitted. Without all-recipients, a search lists 1000. */
     'more-recipients'?: Integer;
   }
+
+  /** A sentence that is present if the requested period begins before the oldest kept record. */
+  type ExpiryNotice = string;
 
   /**
    * A search may return early to limit its run time. Keep requesting pages until `next` is null.
@@ -258,6 +261,8 @@ declare namespace Api {
         | TrackRecord[]
         | {
             messages: TrackedMessage[];
+            'retention-days': Integer;
+            notice?: ExpiryNotice;
             next: Integer | null;
             'reached-ms'?: Instant;
             hints?: Hints;
@@ -267,6 +272,7 @@ declare namespace Api {
       answer: {
         items: TrackedMessage[];
         'retention-days': Integer;
+        notice?: ExpiryNotice;
         hints?: Hints;
         next: Integer | null;
         'reached-ms'?: Instant;

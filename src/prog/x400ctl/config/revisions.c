@@ -55,16 +55,37 @@ static void show_revisions(const json_t *json)
     show_list(json_object_get(json, "items"), columns, "no revisions");
 }
 
+static void show_revisions_as_csv(const json_t *json)
+{
+    static const struct csv_column columns[] = {
+        {"revision", "revision"}, {"time", "time-ms"},    {"user", "user"}, {"change", "summary"},
+        {"comment", "comment"},   {"reverts", "reverts"}, {NULL},
+    };
+    char user[USER_TEXT];
+
+    csv_print_header(columns);
+    JSON_FOR(revision, json_object_get(json, "items")) {
+        if (named_user(revision, user))
+            json_object_set_new(revision, "user", json_string(user));
+        csv_print_row(columns, revision, NULL);
+    }
+}
+
 int cmd_revisions(struct ctl *ctl)
 {
     const char *kind = args_option(&ctl->args, "class"), *name = args_option(&ctl->args, "object");
+    const bool is_csv = args_option(&ctl->args, "csv");
     struct request r = request_begin(ctl, "GET", "/v1/revisions");
 
     request_add(&r, "object", resolve(ctl, kind, name, &r.status));
     request_add_option(&r, "search");
-    if (!request_pages(&r, args_int(&ctl->args, "limit", LISTED), PAGE_ROWS))
+    if (args_option(&ctl->args, "since"))
+        request_add_int(&r, "since-ms", args_int(&ctl->args, "since", 0));
+    if (args_option(&ctl->args, "until"))
+        request_add_int(&r, "until-ms", args_int(&ctl->args, "until", 0));
+    if (!request_pages(&r, args_int(&ctl->args, "limit", is_csv ? INT64_MAX : LISTED), PAGE_ROWS))
         return request_end(&r);
-    print_result(ctl, r.json, show_revisions);
+    print_result(ctl, r.json, is_csv ? show_revisions_as_csv : show_revisions);
     if (x4_json_text(r.json, "next"))
         report_truncation(0, "revisions", "increase --limit");
     return request_end(&r);

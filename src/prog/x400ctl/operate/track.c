@@ -10,6 +10,7 @@
 #include "conf/schema/dn.h"
 #include "mts/identifier_text.h"
 #include "os/clock/clock.h"
+#include "prog/x400ctl/operate/track_csv.h"
 #include "prog/x400ctl/operate/track_message.h"
 #include "prog/x400ctl/request/paging.h"
 
@@ -143,6 +144,20 @@ static void suggest_more(const json_t *messages, int64_t first_omitted_ms)
                  exact_time_text(until_ms).text);
 }
 
+/* The message that was not found may be older than the records. */
+static void mention_retention(const struct ctl *ctl, long long days)
+{
+    if (output_is_for_people() && !ctl->json && !args_any(&ctl->args, "since|until"))
+        print_advice(
+            phrase_of("Tracking records are kept for %lld day%s.", days, days == 1 ? "" : "s")
+                .text);
+}
+
+static bool is_csv(const struct ctl *ctl)
+{
+    return args_option(&ctl->args, "csv") && !ctl->json;
+}
+
 static int list_messages(struct ctl *ctl, struct search search)
 {
     const bool is_of_last_day = !args_any(&ctl->args, "since|until|filter|connector");
@@ -152,15 +167,20 @@ static int list_messages(struct ctl *ctl, struct search search)
     long long omitted_recipients = 0;
     int status;
 
+    if (is_csv(ctl))
+        return track_print_csv(ctl, search);
     search.limit = (size_t)args_int(&ctl->args, "limit", LIMIT);
     search.detects_more = true;
     status = search_all(ctl, &search, &messages);
-    found = keep(ctl, json_pack("{s:o, s:b}", "messages", messages, "more", search.has_more));
+    found = keep(ctl, json_pack("{s:o, s:b, s:O*}", "messages", messages, "more", search.has_more,
+                                "notice", ctl->notice));
     if (status != EXIT_DONE)
         return status;
     if (!found)
         return EXIT_TEMPORARY;
     print_answer(ctl, found, &form);
+    if (json_array_size(messages) == 0 && !is_of_last_day)
+        mention_retention(ctl, search.retention_days);
     JSON_FOR(m, messages)
         omitted_recipients += x4_json_int(m, "more-recipients");
     if (omitted_recipients)
@@ -189,14 +209,14 @@ static int track_people(struct ctl *ctl)
 }
 
 /* Searches by the text of --filter, and a further term for each of --connector, --from, --to,
- * --since and
- * --until. */
+ * --since and --until. */
 static int track_filtered(struct ctl *ctl)
 {
     static const char *const people[] = {"from", "to"};
     static const char *const times[] = {"since", "until"};
     const struct args *args = &ctl->args;
-    struct search search = {"/v1/track/search"};
+    struct search search = {is_csv(ctl) ? "/v1/track/search?all-recipients=true"
+                                        : "/v1/track/search"};
     struct buf filter;
     int status = EXIT_DONE;
     const char *connector = resolve(ctl, "connector", args_option(args, "connector"), &status);
@@ -229,6 +249,16 @@ static int track_filtered(struct ctl *ctl)
     return status;
 }
 
+static int export_one_message(struct ctl *ctl)
+{
+    struct request r = request_begin(ctl, "GET", "/v1/track/search?all-recipients=true");
+
+    request_add(&r, "mts-id", ctl->args.word[0]);
+    if (request_target(&r))
+        r.status = track_print_csv(ctl, (struct search){request_target(&r)});
+    return request_end(&r);
+}
+
 int cmd_track(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
@@ -239,5 +269,5 @@ int cmd_track(struct ctl *ctl)
         return args_any(args, "filter|connector") ? track_filtered(ctl) : track_people(ctl);
     if (searching)
         return complain(EXIT_USAGE, "--%s cannot be used with an identifier", searching);
-    return track_one_message(ctl);
+    return is_csv(ctl) ? export_one_message(ctl) : track_one_message(ctl);
 }

@@ -14,6 +14,7 @@ struct ctl {
     struct args args;
     json_t *kept;                /* see keep() */
     json_t *hints;               /* why a search may have found nothing; see show_hints() */
+    json_t *notice;              /* says that a part of the searched period has expired */
     struct arena names;          /* the DNs that short names have turned out to mean */
     struct slice quoted_subject; /* of a reply: see struct ipm_message */
     const struct ats *answered;  /* of a reply: see struct ua_ats_request */

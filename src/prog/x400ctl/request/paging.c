@@ -21,6 +21,9 @@ void forget_hints(struct ctl *ctl)
 void show_hints(struct ctl *ctl)
 {
     fflush(stdout);
+    if (ctl->notice)
+        print_line(stderr, "%s", json_string_value(ctl->notice));
+    x4_json_replace(&ctl->notice, NULL);
     JSON_FOR(hint, ctl->hints) {
         fputs("Hint: ", stderr);
         print_safe(stderr, json_string_value(hint));
@@ -39,6 +42,8 @@ static void examine_page(struct request *r)
         r->has_rows = true;
     if (is_last_page && !r->has_rows)
         note_hints(r->ctl, r->json);
+    if (is_last_page && x4_json_text(r->json, "notice"))
+        x4_json_replace(&r->ctl->notice, json_incref(json_object_get(r->json, "notice")));
 }
 
 bool request_next_page(struct request *r, const char *cursor_name)
@@ -79,6 +84,7 @@ bool request_pages(struct request *r, int64_t limit, int64_t page_rows)
                                    json_object_get(r->json, "items")) != 0)
             r->status = complain(EXIT_TEMPORARY, "out of memory");
         json_object_set(all, "next", json_object_get(r->json, "next"));
+        json_object_set(all, "notice", json_object_get(r->json, "notice"));
     }
     r->is_incomplete = is_incomplete;
     x4_json_replace(&r->json, all);
@@ -132,6 +138,7 @@ int search_each(struct ctl *ctl, struct search *search, search_row_fn *each, voi
         }
         if (x4_json_int(r.json, "newest") > search->after)
             search->after = x4_json_int(r.json, "newest");
+        search->retention_days = x4_json_int(r.json, "retention-days");
         search->is_off = json_is_false(json_object_get(r.json, "enabled"));
     }
     return request_end(&r);

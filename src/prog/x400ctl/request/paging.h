@@ -14,9 +14,9 @@ bool request_next_page(struct request *r, const char *cursor_name);
  * "items" of all pages and the "next" of the last page. Returns false on failure. */
 bool request_pages(struct request *r, int64_t limit, int64_t page_rows);
 
-/* If a search has found nothing, prints x400d's explanation on standard error. This is called at
- * the end of every command. A command that combines searches calls forget_hints() if any of them
- * has found something. */
+/* If a search has found nothing, or a part of its period has expired, prints x400d's explanation on
+ * standard error. This is called at the end of every command. A command that combines searches
+ * calls forget_hints() if any of them has found something. */
 void show_hints(struct ctl *ctl);
 void forget_hints(struct ctl *ctl);
 /* Keeps the hints of a response for show_hints(). The functions in this file do that themselves. */
@@ -32,8 +32,9 @@ struct search {
     const char *rows_name, *cursor_name; /* NULL: "items" and "cursor" */
     /* For events: return only higher sequence numbers. Updated to the newest number seen. */
     int64_t after;
-    bool is_for_action; /* x400d then refuses a filter that matches inside another name. */
-    bool is_off;        /* set if the answer says that the archive is turned off */
+    bool is_for_action;       /* x400d then refuses a filter that matches inside another name. */
+    bool is_off;              /* set if the answer says that the archive is turned off */
+    long long retention_days; /* set if the answer says how long its rows are kept */
     /* With detects_more, one row beyond the limit is fetched, and has_more is set if it exists. */
     bool detects_more, has_more;
     int64_t first_omitted_ms; /* with has_more: the time-ms of that row */

@@ -5,7 +5,6 @@
 #include "base/quantity.h"
 #include "base/words.h"
 #include "cli/output/output.h"
-#include "conf/sheet/cells.h"
 #include "os/terminal/terminal.h"
 #include "prog/x400drop/core/restored.h"
 #include "prog/x400drop/records/records.h"
@@ -126,15 +125,8 @@ static void print_as_json(const struct matches *matches)
 
 static void print_csv_row(const char *const cell[COLUMN_COUNT])
 {
-    struct buf line;
-
-    buf_init(&line, DROP_ARENA_MAX);
-    for (size_t i = 0; i < COLUMN_COUNT; i++) {
-        sheet_write_cell(slice_str(cell[i]), &line);
-        buf_u8(&line, i + 1 < COLUMN_COUNT ? ',' : '\n');
-    }
-    fwrite(line.p, 1, line.len, stdout);
-    buf_free(&line);
+    for (size_t i = 0; i < COLUMN_COUNT; i++)
+        csv_print_cell(cell[i], i + 1 == COLUMN_COUNT);
 }
 
 static void print_as_csv(const struct matches *matches)

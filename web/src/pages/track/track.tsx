@@ -16,6 +16,7 @@ import {
   Empty,
   FilterBox,
   Grid,
+  Hints,
   Incomplete,
   Loaded,
   PageHead,
@@ -177,7 +178,10 @@ async function exportMessages(q: string, peer: string): Promise<void> {
   const subjects = asksForSubjects(peer);
   // The subject comes last, so that the other columns have the same position for every user.
   const titles = [...head.split(' '), ...(subjects ? ['subject'] : [])];
-  const found = await collect(asker(q, peer, { limit: 1000, subjects }), EXPORTED_MOST);
+  const found = await collect(
+    asker(q, peer, { limit: 1000, subjects, 'all-recipients': true }),
+    EXPORTED_MOST,
+  );
   exportFound('tracking.csv', found, titles, (m) => {
     const about = [
       iso(m['time-ms']),
@@ -190,7 +194,7 @@ async function exportMessages(q: string, peer: string): Promise<void> {
       m.originator,
     ];
     const last = [m['security-label'], ...(subjects ? [m.subject] : [])];
-    const rows = m.recipients.map((r) => [
+    return m.recipients.map((r) => [
       ...about,
       r.address,
       r.outcome,
@@ -198,9 +202,6 @@ async function exportMessages(q: string, peer: string): Promise<void> {
       r.detail,
       ...last,
     ]);
-    return m['more-recipients']
-      ? [...rows, [...about, `${m['more-recipients']} more`, '', '', '', ...last]]
-      : rows;
   });
 }
 
@@ -290,6 +291,7 @@ export default function Track() {
       <Loaded resource={list}>
         {(found) => (
           <>
+            {found.notice && <Hints hints={[found.notice]} />}
             <Grid
               main
               label="Messages"
