@@ -121,7 +121,8 @@ def test_who_sent_what_and_what_became_of_it(pair):
     london.wait_reports('ann', 2)
 
     found = london.ctl('track', '--from', ann, '--to', 'S=Bob', '--since', 'yesterday')['messages']
-    outcomes = {m['mts-id']: {r['address'].split('/')[1]: r['outcome'] for r in m['recipients']}
+    outcomes = {m['mts-id']: {r['address'].split('/')[1]: r.get('step', r['outcome'])
+                              for r in m['recipients']}
                 for m in found}
     assert outcomes[sent] == {'S=bob': 'sent', 'S=nobody': 'not-delivered'}
     assert outcomes[kept[0]] == {'S=bob': 'deleted'}

@@ -45,6 +45,10 @@ BREAKS = {
     'Older connectors get the defaults of `body-parts` and `keep-order`': [],
     'A second copy of a gateway or of drop folders stays refused': [],
     'Tracking keeps 62 days': [('classes', 'tracking-retention/default')],
+    'The mail API has new words for the delivery status': [
+        (part, r'/status .*\.status: (relayed|expanded|failed) is gone') for part in ('api', 'mail-api')],
+    'Tracking has five outcomes': [
+        ('filters', 'outcome/words: on-its-way is gone'), ('api', r'/v1/track.*\.outcome: [a-z-]+ is gone')],
     'A store that has been copied is refused': [],
 }
 

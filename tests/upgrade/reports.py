@@ -38,7 +38,7 @@ def report_on_a_submission(partner):
     has its number, but is about the member of a list."""
     sent = partner.send('S=One', 'S=Team')
     partner.report(sent, 'S=Alias', 1)
-    assert partner.report(sent, 'G=Al/S=Team', 2, via_list='S=Team') == ['failed', 'expanded']
+    assert partner.report(sent, 'G=Al/S=Team', 2, via_list='S=Team') == ['not-delivered', 'member-failed']
     return sent['id']
 
 

@@ -58,6 +58,7 @@ const struct side_program side_programs[] = {
         .user = "x400drop", .user_key = "drop-user", .rights = API_DROP,
         REQUESTS({"POST", "/v1/messages"},
                  {"GET", "/v1/aftn/map"},
+                 {"GET", "/v1/track/status"},
                  {"GET", "/v1/mailboxes{dn}"},
                  {"GET", "/v1/mailboxes{dn}/{id}"},
                  {"GET", "/v1/mailboxes{dn}/{id}/content"},

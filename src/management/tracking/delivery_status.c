@@ -8,11 +8,9 @@
  * copies, separated by commas. */
 #include "api/spec/rights.h"
 #include "base/limits.h"
-#include "base/words.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/tracking/tracked_message.h"
-#include "mta/routing/resolve.h"
 #include "ua/failure_cause.h"
 #include "ua/form.h"
 
@@ -21,7 +19,8 @@ enum { COPIES_MAX = 1 + UA_RECIPIENTS_MAX, ID_MAX = 128 };
 struct status_request {
     struct task task;
     struct slice unread_ids;
-    const char *submitter; /* Set for a token, which sees only its own messages. */
+    const char *submitter; /* Set for a token or x400drop, which see only their own messages. */
+    unsigned states;       /* of the copies so far */
 
     /* The copy that is being read. */
     struct slice id;
@@ -61,41 +60,21 @@ static bool take_record(void *ctx, const struct store_track *record)
     return !r->submitter || x4_json_text_is(r->message.json, "user", r->submitter);
 }
 
-static const json_t *follow_redirections(const struct tracked_message *m, const json_t *recipient)
+static json_t *recipient_status(const struct status_request *r, const char *address)
 {
-    for (int i = 0; i < MTA_REDIRECTIONS; i++) {
-        const json_t *next = tracked_message_recipient(m, x4_json_text(recipient, "detail"));
-
-        if (!next || !x4_json_text_is(recipient, "outcome", "redirected"))
-            break;
-        recipient = next;
-    }
-    return recipient;
-}
-
-static const char *status_of(const char *outcome)
-{
-    if (words_index("on-its-way|held|redirected", outcome) >= 0)
-        return "pending";
-    if (strcmp(outcome, "sent") == 0)
-        return "relayed";
-    return words_index("delivered|expanded", outcome) >= 0 ? outcome : "failed";
-}
-
-static json_t *recipient_status(const struct status_request *r, const json_t *specified)
-{
-    const char *address = r->submitter ? NULL : x4_json_text(specified, "address");
-    const json_t *actual = follow_redirections(&r->message, specified);
-    const char *status = status_of(x4_json_text_or(actual, "outcome", ""));
-    const char *reason = strcmp(status, "failed") == 0 ? x4_json_text(actual, "reason") : NULL;
+    const json_t *specified = tracked_message_recipient(&r->message, address);
+    const json_t *actual = tracked_message_decisive(&r->message, address);
+    const bool has_failed = x4_json_text_is(specified, "outcome", "not-delivered");
+    const char *reason = has_failed ? x4_json_text(actual, "reason") : NULL;
     const char *diagnostic = reason ? x4_json_text(actual, "diagnostic") : NULL;
     json_t *cause =
         reason ? ua_failure_cause(reason, diagnostic, x4_json_text(actual, "why")) : NULL;
 
     if (cause && json_object_get(actual, "reported-for"))
         json_object_set_new(cause, "advice", json_string(TRACK_INDIRECT_ADVICE));
-    return json_pack("{s:s*, s:s, s:O*, s:O*, s:O*, s:s*, s:s*, s:o*}", "address", address,
-                     "status", status, "time-ms", json_object_get(actual, "time-ms"), "handover",
+    return json_pack("{s:s*, s:O, s:O*, s:O*, s:O*, s:s*, s:s*, s:o*}", "address",
+                     r->submitter ? NULL : address, "status", json_object_get(specified, "outcome"),
+                     "time-ms", json_object_get(actual, "time-ms"), "handover",
                      json_object_get(actual, "handover"), "resend-safe",
                      json_object_get(specified, "resend-safe"), "reason", reason, "diagnostic",
                      diagnostic, "cause", cause);
@@ -130,16 +109,21 @@ static int read_copy(struct store *reader, void *ctx)
     r->is_found = json_array_size(r->specified) > 0;
     if (!error && r->is_found)
         error = tracked_message_conclude(&r->message);
+    r->states |= MTS_STATE_BIT(r->message.state);
     JSON_FOR(address, r->specified) {
-        const json_t *specified =
-            tracked_message_recipient(&r->message, json_string_value(address));
-
-        if (json_array_append_new(recipients, recipient_status(r, specified)))
+        if (json_array_append_new(recipients, recipient_status(r, json_string_value(address))))
             error = X4_ENOMEM;
     }
     x4_json_replace(&r->specified, NULL);
     tracked_message_end(&r->message);
     return error ? error : r->error;
+}
+
+static int add_status_of_message(struct status_request *r)
+{
+    json_t *status = json_string(mts_state_name(mts_state_of_all(r->states)));
+
+    return json_object_set_new(r->task.answer, "status", status) ? X4_ENOMEM : X4_OK;
 }
 
 static void continue_or_answer(void *ctx)
@@ -152,7 +136,7 @@ static void continue_or_answer(void *ctx)
     else if (r->unread_ids.len > 0)
         task_read(r, read_copy, continue_or_answer);
     else
-        task_finish(r, X4_OK);
+        task_finish(r, add_status_of_message(r));
 }
 
 void control_delivery_status(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -162,7 +146,8 @@ void control_delivery_status(void *ctx, const struct admin_query *query, struct 
     if (!r)
         return;
     r->unread_ids = arena_dup(&r->task.arena, slice_str(x4_json_text_or(query->params, "id", "")));
-    r->submitter = admin_reply_rights(reply) & API_TOKEN ? admin_reply_user(reply) : NULL;
+    r->submitter =
+        admin_reply_rights(reply) & (API_TOKEN | API_DROP) ? admin_reply_user(reply) : NULL;
     r->task.answer = json_pack("{s:[]}", "recipients");
     if (!slice_present(r->unread_ids))
         task_finish(r, X4_ENOMEM);

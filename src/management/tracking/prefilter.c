@@ -16,13 +16,13 @@
 static struct clue *clues_of_outcome(struct tracking_search *t, const struct filter_term *term)
 {
     struct clue **list = &t->term_clues[term->values->index];
-    const char *action, *outcome;
+    struct track_outcome meaning;
 
     if (*list)
         return *list;
-    for (size_t i = 0; track_outcome_at(i, &action, &outcome); i++) {
-        if (search_text_matches(term, outcome))
-            clues_add(&t->search, list, slice_str(action));
+    for (size_t i = 0; track_outcome_at(i, &meaning); i++) {
+        if (search_text_matches(term, meaning.step) || search_text_matches(term, meaning.outcome))
+            clues_add(&t->search, list, slice_str(meaning.action));
     }
     if (search_text_matches(term, "report-overdue")) /* in a further record of the submission */
         clues_add(&t->search, list, SLICE_LIT("report-requests"));
@@ -30,10 +30,11 @@ static struct clue *clues_of_outcome(struct tracking_search *t, const struct fil
         clues_add(&t->search, list, SLICE_LIT("intended"));
     if (search_text_matches(term, "expanded")) /* by another MTA, according to members' reports */
         clues_add(&t->search, list, SLICE_LIT("reported-"));
-    if (search_text_matches(term, "on-its-way")) { /* These actions add a recipient. */
-        clues_add(&t->search, list, SLICE_LIT("redirected"));
+    if (search_text_matches(term, "member-failed"))
+        clues_add(&t->search, list, SLICE_LIT("reported-failed"));
+    if (search_text_matches(term, "pending")) /* This action adds a recipient. */
         clues_add(&t->search, list, SLICE_LIT("copied"));
-    }
+    clues_add(&t->search, list, SLICE_LIT("expanded")); /* A local list can have any outcome. */
     return *list;
 }
 
@@ -169,7 +170,7 @@ static bool may_have_outcome(struct tracking_search *t, const struct filter_term
         return true;
     if (track_requests_report(&arrival->record) && search_text_matches(term, "report-overdue"))
         return true;
-    return search_text_matches(term, "on-its-way") && may_have_pending_recipient(arrival);
+    return search_text_matches(term, "pending") && may_have_pending_recipient(arrival);
 }
 
 static bool may_have_subject(struct search *s, const struct filter_term *term,

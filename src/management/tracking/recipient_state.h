@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What tracked_message.c and reported_outcomes.c share. The first collects what this MTA did with
- * each recipient, and the second adds what the reports say. */
+/* What tracked_message.c, reported_outcomes.c and shown_summary.c share. The first collects what
+ * this MTA did with each recipient, the second adds what the reports say, and the third follows
+ * lists and redirections. Until then, a recipient's JSON has a "step" but no "outcome". */
 #pragma once
 
 #include "management/tracking/tracked_message.h"
 #include "mts/recipient_outcome.h"
 
 struct recipient_state {
-    json_t *json; /* a TrackedRecipient, which belongs to the message's array */
-    int rank;     /* of the record that has set the outcome in json */
+    json_t *json;           /* a TrackedRecipient, which belongs to the message's array */
+    int rank;               /* of the record that has set the step in json */
+    const json_t *decisive; /* see tracked_message_decisive() */
     int64_t number;
     enum mts_recipient_role role;
     enum mts_result result;
@@ -35,3 +37,8 @@ struct recipient_state *recipient_find_or_add(struct tracked_message *m, const c
 /* Shows the outcome that a record with this action and detail stands for. */
 void recipient_show_outcome(json_t *recipient, const char *action, const json_t *detail,
                             int64_t time_ms);
+
+/* Notes what a record says about a list, if anything. */
+void summary_note_list(struct tracked_message *m, struct slice action, json_t *detail);
+/* Sets the outcomes of the message and its recipients. Returns X4_OK or X4_ENOMEM. */
+int summary_show(struct tracked_message *m, struct mts_message_evidence *e, struct arena *arena);

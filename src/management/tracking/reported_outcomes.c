@@ -81,7 +81,7 @@ static int collect_evidence(const struct tracked_message *m, struct arena *arena
         return X4_ENOMEM;
     for (size_t i = 0; i < e->recipient_count; i++) {
         const struct recipient_state *state = recipient_state_at(m, i);
-        const bool is_redirected = x4_json_text_is(state->json, "outcome", "redirected");
+        const bool is_redirected = x4_json_text_is(state->json, "step", "redirected");
 
         e->recipients[i] = (struct mts_recipient_outcome){
             .address = x4_json_text(state->json, "address"),
@@ -187,8 +187,6 @@ static int show_outcomes(struct tracked_message *m, const struct mts_message_evi
             json_object_del(state->json, "report");
         if (is_shown_as_alias(r))
             is_alias_target[r->report->named] = true;
-        if (r->has_failed_member)
-            json_object_set_new(state->json, "member-failed", json_true());
         if (r->is_resend_safe)
             json_object_set_new(state->json, "resend-safe", json_true());
     }
@@ -209,6 +207,8 @@ int tracked_message_conclude(struct tracked_message *m)
         error = mts_compute_outcomes(&evidence, &arena);
     if (!error)
         error = show_outcomes(m, &evidence, &arena);
+    if (!error)
+        error = summary_show(m, &evidence, &arena);
     arena_free(&arena);
     return error;
 }

@@ -2,7 +2,7 @@
 /* Adds up the tracking records of one message to its present state: its envelope, the outcome for
  * each recipient, and whether a delivery report is overdue. The store has only the single steps,
  * such as "submitted", "transfer-out" and "delivered". Reports are only collected here, and are
- * applied by reported_outcomes.c. */
+ * applied by reported_outcomes.c. shown_summary.c then sets the outcomes. */
 #include "management/tracking/recipient_state.h"
 
 #include "base/error.h"
@@ -52,13 +52,13 @@ enum {
 /* What a tracking record means for its recipients. Among the steps of this MTA, a later record
  * replaces an earlier one unless that has a higher rank. */
 static const struct meaning {
-    const char *action, *outcome;
+    const char *action, *step;
     int rank;
     enum mts_result result;
     const char *detail[2]; /* members that explain it */
 } meanings[] = {
     {"held", "held", RANK_HERE, MTS_RESULT_PENDING, {"user"}},
-    {"released", "on-its-way", RANK_HERE, MTS_RESULT_PENDING, {"user"}},
+    {"released", "pending", RANK_HERE, MTS_RESULT_PENDING, {"user"}},
     {"transfer-out", "sent", RANK_SENT, MTS_RESULT_RELAYED, {"connector"}},
     {"delivered", "delivered", RANK_DELIVERED, MTS_RESULT_DELIVERED, {"mailbox"}},
     /* as when a report answers a probe */
@@ -66,7 +66,7 @@ static const struct meaning {
     {"redirected", "redirected", RANK_FINAL, MTS_RESULT_PENDING, {"to"}},
     /* follows the record of the delivery */
     {"copied", "delivered", RANK_HERE, MTS_RESULT_DELIVERED, {NULL}},
-    {"distributed", "on-its-way", RANK_HERE, MTS_RESULT_PENDING, {"list"}},
+    {"distributed", "pending", RANK_HERE, MTS_RESULT_PENDING, {"list"}},
     {"expanded", "expanded", RANK_FINAL, MTS_RESULT_EXPANDED, {"list"}},
     {"already-served", "delivered", RANK_SPARED, MTS_RESULT_DELIVERED, {"object"}},
     {"dead-letter", "dead-letter", RANK_FINAL, MTS_RESULT_STOPPED, {"mailbox"}},
@@ -79,7 +79,7 @@ static const struct meaning {
     {"discarded", "not-delivered", RANK_SPARED, MTS_RESULT_STOPPED, {"connector"}},
     {"refused", "refused", RANK_FINAL, MTS_RESULT_FAILED, {"reply"}},
     /* A gateway's words come by another way than its reports, which say more if there are any. */
-    {"gateway-deferred", "on-its-way", RANK_NONE, MTS_RESULT_PENDING, {NULL}},
+    {"gateway-deferred", "pending", RANK_NONE, MTS_RESULT_PENDING, {NULL}},
     {"gateway-passed", "sent", RANK_SENT, MTS_RESULT_RELAYED, {"connector"}},
     {"gateway-refused", "not-delivered", RANK_SPARED, MTS_RESULT_STOPPED, {"reply"}},
     {"returned", "returned", RANK_ORDERED, MTS_RESULT_STOPPED, {"user"}},
@@ -87,12 +87,12 @@ static const struct meaning {
     {"deleted", "deleted", RANK_ORDERED, MTS_RESULT_STOPPED, {"user"}},
 };
 
-bool track_outcome_at(size_t index, const char **action, const char **outcome)
+bool track_outcome_at(size_t index, struct track_outcome *out)
 {
     if (index >= sizeof(meanings) / sizeof(meanings[0]))
         return false;
-    *action = meanings[index].action;
-    *outcome = meanings[index].outcome;
+    *out = (struct track_outcome){meanings[index].action, meanings[index].step,
+                                  mts_state_name(mts_state_of_result(meanings[index].result))};
     return true;
 }
 
@@ -142,7 +142,7 @@ struct recipient_state *recipient_find_or_add(struct tracked_message *m, const c
     if (index != MTS_NO_RECIPIENT)
         return recipient_state_at(m, index);
     index = recipient_state_count(m);
-    state.json = json_pack("{s:s, s:s}", "address", address, "outcome", "on-its-way");
+    state.json = json_pack("{s:s, s:s}", "address", address, "step", "pending");
     if (json_array_append_new(m->recipients, state.json))
         buf_fail(&m->states, X4_ENOMEM);
     buf_append(&m->states, &state, sizeof(state));
@@ -188,7 +188,7 @@ static void copy_details(json_t *recipient, const json_t *detail)
 static void set_outcome(json_t *recipient, const struct meaning *m, const json_t *detail,
                         int64_t time_ms)
 {
-    json_object_set_new(recipient, "outcome", json_string(m->outcome));
+    json_object_set_new(recipient, "step", json_string(m->step));
     json_object_set_new(recipient, "time-ms", json_integer((json_int_t)time_ms));
     if (json_object_set_new(recipient, "detail", explanation(m, detail)))
         json_object_del(recipient, "detail");
@@ -251,7 +251,7 @@ static void add_forwarding_recipient(struct tracked_message *m, const struct sto
 }
 
 static void add_outcome(struct tracked_message *m, const struct meaning *meaning,
-                        const struct store_track *t, const json_t *detail)
+                        const struct store_track *t, json_t *detail)
 {
     const json_t *names = json_object_get(detail, "recipients");
     const json_t *name = json_object_get(detail, "address");
@@ -269,6 +269,7 @@ static void add_outcome(struct tracked_message *m, const struct meaning *meaning
             note_outcome(recipient_state_at(m, i), meaning, t, detail);
     }
     add_forwarding_recipient(m, t, detail);
+    summary_note_list(m, t->action, detail);
 }
 
 static void add_report(struct tracked_message *m, const struct meaning *meaning,
@@ -294,7 +295,7 @@ static void add_own_report(struct tracked_message *m, const json_t *detail)
 
 static bool was_sent_over(const json_t *recipient, const char *connector)
 {
-    return x4_json_text_is(recipient, "outcome", "sent") &&
+    return x4_json_text_is(recipient, "step", "sent") &&
            x4_json_text_is(recipient, "connector", connector);
 }
 
@@ -402,7 +403,7 @@ void tracked_message_find_overdue(struct tracked_message *m, const struct conf_o
         json_t *r = state->json;
         int64_t due_ms = x4_json_int(r, "time-ms");
 
-        if (state->result > MTS_RESULT_RELAYED || x4_json_text_is(r, "outcome", "redirected"))
+        if (state->result > MTS_RESULT_RELAYED || x4_json_text_is(r, "step", "redirected"))
             continue;
         if (!json_object_get(r, "report-requested"))
             continue;
@@ -459,6 +460,7 @@ void tracked_message_end(struct tracked_message *m)
     json_decref(m->by_address);
     json_decref(m->reports);
     json_decref(m->own_reports);
+    json_decref(m->lists);
     buf_free(&m->states);
     *m = (struct tracked_message){.json = NULL};
 }

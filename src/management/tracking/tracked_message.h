@@ -5,7 +5,7 @@
 #pragma once
 
 #include "management/common/common.h"
-#include "mts/report_match.h"
+#include "mts/message_summary.h"
 
 /* The advice for a failure that was reported for another address than the recipient's. */
 #define TRACK_INDIRECT_ADVICE                                                                      \
@@ -18,9 +18,11 @@ struct tracked_message {
     /* Maps each address to its index. A message may have 32767 recipients, which are too many to
      * search one by one. */
     json_t *by_address;
-    struct buf states;   /* a struct recipient_state for each recipient */
-    json_t *reports;     /* the details of the reported results, which are weighed together */
-    json_t *own_reports; /* The keys are the identifiers of the reports that this MTA has made. */
+    struct buf states;    /* a struct recipient_state for each recipient */
+    json_t *reports;      /* the details of the reported results, which are weighed together */
+    json_t *own_reports;  /* The keys are the identifiers of the reports that this MTA has made. */
+    json_t *lists;        /* by DN: the records of each list that this MTA has expanded */
+    enum mts_state state; /* set by tracked_message_conclude() */
     bool was_submitted_here;
     int64_t last_position; /* of the recipients whose records have no numbers */
     /* The following members are set by tracked_message_find_overdue(). */
@@ -34,17 +36,24 @@ struct tracked_message {
 int tracked_message_begin(struct tracked_message *m, struct slice mts_id);
 /* Call this for each of the message's tracking records, in order. */
 void tracked_message_add(struct tracked_message *m, const struct store_track *record);
-/* Call this once after the last record, to apply the reports. Returns X4_OK or X4_ENOMEM. */
+/* Call this once after the last record, to set the outcomes. Returns X4_OK or X4_ENOMEM. */
 int tracked_message_conclude(struct tracked_message *m);
 /* Call this on a concluded message. server is the configuration object with the time limits. */
 void tracked_message_find_overdue(struct tracked_message *m, const struct conf_object *server,
                                   int64_t now_ms);
 /* Returns the TrackedRecipient with this address, or NULL. */
 const json_t *tracked_message_recipient(const struct tracked_message *m, const char *address);
+/* Returns the TrackedRecipient that explains this recipient's outcome: the recipient itself, a list
+ * member, or the target of a redirection. The message must be concluded. */
+const json_t *tracked_message_decisive(const struct tracked_message *m, const char *address);
 void tracked_message_end(struct tracked_message *m);
 
+/* What the action of a tracking record gives its recipients, as in a TrackedRecipient. */
+struct track_outcome {
+    const char *action, *step, *outcome;
+};
 /* Enumerates the actions that set an outcome, from index 0. Returns false after the last. */
-bool track_outcome_at(size_t index, const char **action, const char **outcome);
+bool track_outcome_at(size_t index, struct track_outcome *out);
 
 bool track_is_arrival(const struct store_track *record);
 /* Returns true if the record is for a report that was received or generated here. */

@@ -26,10 +26,10 @@
 enum { RECIPIENTS_MOST = 1000 };
 
 static const struct filter_synonym shown_outcomes[] = {
-    {"pending|queued|waiting", "on-its-way"},
-    {"relayed|sent-on", "sent"},
-    {"rejected", "refused"},
-    {"bounced|failed", "returned|not-delivered"},
+    {"pending|queued|waiting|on-its-way", "pending"},
+    {"sent|relayed|sent-on", "sent"},
+    {"refused|rejected", "refused"},
+    {"not-delivered|bounced|failed", "not-delivered"},
     {NULL},
 };
 static const struct filter_field fields[] = {
@@ -51,8 +51,8 @@ static const struct filter_field fields[] = {
     [REFERENCE] = {"reference", FILTER_TEXT, NULL,
                    "EDI control reference (up to about 100 per message)", FILTER_CONTENTS},
     [OUTCOME] = {"outcome", FILTER_WORD,
-                 "on-its-way|held|sent|delivered|expanded|not-delivered|refused|returned|deleted|"
-                 "cancelled|dead-letter|redirected|report-overdue",
+                 MTS_STATE_NAMES "|held|expanded|refused|returned|deleted|cancelled|dead-letter|"
+                                 "redirected|report-overdue",
                  "outcome for any recipient, or for those that to: names",
                  .synonyms = shown_outcomes},
     [CONNECTOR] = {"connector", FILTER_TEXT, NULL,
@@ -98,6 +98,7 @@ static bool test_outcomes(struct search *s, const json_t *message, const struct 
     JSON_FOR(r, json_object_get(message, "recipients")) {
         const bool has_outcome =
             search_text_matches(term, x4_json_text(r, "outcome")) ||
+            search_text_matches(term, x4_json_text(r, "step")) ||
             (x4_json_int(r, "overdue-ms") && search_text_matches(term, "report-overdue"));
 
         if (has_outcome && is_asked_about(s, r))

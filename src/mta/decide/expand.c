@@ -334,6 +334,21 @@ static const struct mta_redirectors *redirectors_of(struct mta_work *w, const st
     return last;
 }
 
+/* "unconfirmed" means that no delivery report of the list stands for those of its members. */
+static void track_expansion(struct mta_work *w, const struct expansion *x)
+{
+    const struct mta_list_policy policy = mta_list_policy(x->list);
+    const struct ber_bits *asked = &mta_work_fields(w, x->recipient)->indicators;
+    const bool is_confirmed =
+        mts_report_rule(asked)->on_success && policy.own_delivery && !policy.deliveries;
+
+    mta_track_work(w, "expanded",
+                   json_pack("{s:s, s:s, s:I, s:o*}", "list", x->list->dn, "address",
+                             mta_work_recipient(w, x->recipient), "members",
+                             (json_int_t)conf_count(x->list, "members"), "unconfirmed",
+                             is_confirmed ? NULL : json_true()));
+}
+
 static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_list history)
 {
     struct expansion *x = arena_alloc(w->arena, sizeof(*x));
@@ -355,10 +370,7 @@ static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_
     mta_work_add_task(w, &x->task);
     mta_list_claim_route(w, x->recipient, x->list);
     mta_list_deputy_note_expansion(w, x->recipient, x->list);
-    mta_track_work(w, "expanded",
-                   json_pack("{s:s, s:s, s:I}", "list", x->list->dn, "address",
-                             mta_work_recipient(w, x->recipient), "members",
-                             (json_int_t)conf_count(x->list, "members")));
+    track_expansion(w, x);
     return true;
 }
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The outcome in "aftn find" is a standard term at a terminal, and the released keyword in a pipe."""
+"""The outcome in "aftn find" is the word of tracking. Headings in a pipe are the released keywords."""
 from harness.amhs import outward
 from aftn.test_aftn_position import shell
 from commands.terminal import at_terminal
@@ -10,7 +10,7 @@ def test_a_queued_message(circuit):
     shell(x, 'close')
     x.tester.file(outward('TEST', filed='040404'))
     command = 'aftn', 'find', '040404', 'AAAAMHAA'
-    assert '  waiting' in x.mta.run(*command)[1]
+    assert '  pending' in x.mta.run(*command)[1]
     screen = at_terminal(x.mta, *command)[1]
     assert '  pending' in screen and '  waiting' not in screen
 

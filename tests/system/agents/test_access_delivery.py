@@ -9,7 +9,7 @@ def story(office, sent):
     wanted, api = {'mts-id': sent.local_id}, Api(office.mta)
     [message] = api.get('/v1/track/search', **wanted)['items']
     return ([step['text'] for step in api.get('/v1/track', **wanted)],
-            [recipient['outcome'] for recipient in message['recipients']])
+            [recipient.get('step', recipient['outcome']) for recipient in message['recipients']])
 
 
 def test_tracking_tells_of_user_agents_in_words(office):

@@ -80,7 +80,7 @@ def test_a_failure_says_why_and_what_to_do(world):
     assert told[0] == "Not delivered to o'neil. The address is unknown"
     assert 'goes to      nowhere' in paste(mta, told)
     assert brief(mta, 'track', both)[0] == '2 recipients: 1 not delivered, 1 delivered'
-    assert brief(mta, 'track')[0] == '2 messages: 2 not delivered'
+    assert brief(mta, 'track')[0] == '2 messages: 1 not delivered, 1 member failed'
     for search in (['--to', 'carol@example.org'], ['--filter', 'to:carol@example.org']):
         assert [m['mts-id'] for m in mta.ctl('track', *search)['messages']] == [both]
     assert brief(mta, 'mailbox', 'list', 'ann')[1].endswith(f'(report) {told[0]}')

@@ -234,13 +234,12 @@ def test_outcomes_are_standard_at_a_terminal_and_accepted_in_filters(world):
     def found(text):
         return [m['mts-id'] for m in london.ctl('track', '--filter', text)['messages']]
 
-    for shown, piped, mts_ids in (('relayed', 'sent', [relayed]), ('bounced', 'returned', [bounced, failed]),
-                                  ('pending', 'on-its-way', [waiting]),
-                                  ('not delivered', 'not-delivered', [failed])):
+    for shown, mts_ids in ('sent', [relayed]), ('pending', [waiting]), ('not delivered', [bounced, failed]):
         text = f'outcome:"{shown}"'
         assert found(text) == mts_ids
         assert f'  {shown}  ' in at_terminal(london, 'track', '--filter', text)[1]
-        assert f'  {piped}  ' in london.run('track', '--filter', text)[1]
+        assert f'  {shown.replace(" ", "-")}  ' in london.run('track', '--filter', text)[1]
+    assert (found('outcome:relayed'), found('outcome:on-its-way')) == ([relayed], [waiting])
     assert found('outcome:returned') == [bounced]
     assert found('-outcome:bounced') == [relayed, waiting]
     assert found('S=nobody') == [failed]

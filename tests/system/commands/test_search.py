@@ -140,9 +140,10 @@ def test_a_row_shows_the_recipient_that_was_searched_for(mta):
     mta.send(user('ann'), [user('Zimmer'), user('bob'), user('Team')])
     mta.wait_idle()
     assert 'bob' in row('--to', 'bob') and 'not delivered' not in row('--to', 'bob')
-    for terms in 'from:ann', 'ann', 'to:team', 'to:bob outcome:bounced':
+    assert 'Team' in row('--to', 'team') and '1 delivered' in row('--to', 'team')
+    for terms in 'from:ann', 'ann':
         shown = row('--filter', terms)
-        assert 'Zimmer' in shown and 'not delivered' in shown, terms
+        assert 'Zimmer +2' in shown and '1 member failed' in shown, terms
 
 
 def test_pending_finds_a_message_with_any_queued_recipient(world):

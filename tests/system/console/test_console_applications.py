@@ -135,7 +135,8 @@ def test_a_reply_with_empty_lists_reaches_the_author(ann, bob):
 def test_the_status_has_one_item_for_each_recipient_in_order(console, ann):
     unknown = [console.mta.place.user(f'nobody{n}') for n in range(98)]
     sent = ann.send(to=['bob', *unknown, 'bob'], cc=[unknown[0], 'ann'], text='t')
-    assert ann.statuses(sent) == ['delivered'] + ['failed'] * 98 + ['delivered', 'failed', 'delivered']
+    good, bad = ['delivered'], ['not-delivered']
+    assert ann.statuses(sent) == good + bad * 98 + good + bad + good
 
 
 def test_common_mistakes_are_explained(ann):
@@ -171,7 +172,7 @@ def test_one_request_gives_the_status_of_all_recipients(console, ann):
     unknown, remote = console.mta.place.user('nobody'), Place('berne', country='CH').user('ann')
     sent = ann.send(to=[unknown], cc=[remote], bcc=['bob'], text='t')
     assert [copy.get('blind') for copy in sent['sent']] == [None, 'bob']
-    assert ann.statuses(sent) == ['failed', 'pending', 'delivered']
+    assert ann.statuses(sent) == ['not-delivered', 'pending', 'delivered']
     assert ann.get('status', id=sent['id'])['recipients'][0]['diagnostic'] == 'unrecognised-OR-name'
     assert ann.ask('POST', 'send', {'reply-to-entry': ann.first()['id']}).body['where'] == 'reply-to-entry'
     for wrong in '', ',', 'x' * 5000, sent['id'] + ',x':

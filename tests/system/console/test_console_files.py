@@ -52,7 +52,7 @@ def send_from_api(ann, address, name, form):
         return 'refused'
     [result] = ann.take()['results']
     assert 'warnings' not in answer.body and (result['delivered'] or result['cause'])
-    assert ann.statuses(answer.body) == ['delivered' if result['delivered'] else 'failed']
+    assert ann.statuses(answer.body) == ['delivered' if result['delivered'] else 'not-delivered']
     return 'delivered' if result['delivered'] else 'bounced'
 
 

@@ -33,7 +33,7 @@ class Partner:
 
     def send(self, *users):
         sent = self.application.send(to=[self.address(user) for user in users], text='t', report='delivery')
-        wait_for(lambda: set(self.application.statuses(sent)) == {'relayed'}, 'the message is relayed')
+        wait_for(lambda: set(self.application.statuses(sent)) == {'sent'}, 'the message is relayed')
         return sent
 
     def transfer_report(self, sent, name, number, delivered=False, domain=None, intended=None, via_list=None):
@@ -117,12 +117,12 @@ def test_a_respelled_report_changes_only_the_status_of_its_recipient(partner):
     for seed in range(4):
         chance = random.Random(seed)
         users = chance.sample(USERS, len(USERS))
-        sent, expected = partner.send(*users), ['relayed'] * len(users)
+        sent, expected = partner.send(*users), ['sent'] * len(users)
         for i in chance.sample(range(len(users)), len(users)):
             name = respell_name(partner.address(users[i]), chance, partner.is_1984)
             domain = as_text(respell_values(partner.mta.place.user('ann'), chance))
             actual, intended = chance.choice([(name, None), (name, None), (name, name), (f'S=New{i}', name)])
-            expected[i] = chance.choice(['delivered', 'failed'])
+            expected[i] = chance.choice(['delivered', 'not-delivered'])
             statuses = partner.report(sent, actual, i + 1, expected[i] == 'delivered', domain, intended)
             assert statuses == expected, (seed, users[i], name)
         assert 'sent' not in partner.outcomes(sent['id'])
@@ -130,31 +130,31 @@ def test_a_respelled_report_changes_only_the_status_of_its_recipient(partner):
 
 def test_wrong_numbers_list_members_and_old_records(partner):
     sent = partner.send('S=One', 'S=Team', 'S=Three')
-    assert partner.report(sent, 'S=One', 1, domain=partner.address('S=x')) == ['relayed'] * 3
-    assert partner.report(sent, 'S=THREE', 1) == ['relayed', 'relayed', 'failed']
+    assert partner.report(sent, 'S=One', 1, domain=partner.address('S=x')) == ['sent'] * 3
+    assert partner.report(sent, 'S=THREE', 1) == ['sent', 'sent', 'not-delivered']
     # On a 1984 link, the first member cannot be told from the target of an alias.
-    team = 'failed' if partner.is_1984 else 'expanded'
-    assert partner.report(sent, 'S=Member1', 2, via_list='S=Team') == ['relayed', team, 'failed']
-    assert partner.report(sent, 'S=Member2', 2, via_list='S=Team') == ['relayed', 'expanded', 'failed']
-    assert partner.report(sent, 'S=Alias', 1) == ['failed', 'expanded', 'failed']
+    team = 'not-delivered' if partner.is_1984 else 'member-failed'
+    for member, status in ('S=Member1', team), ('S=Member2', 'member-failed'):
+        assert partner.report(sent, member, 2, via_list='S=Team') == ['sent', status, 'not-delivered']
+    assert partner.report(sent, 'S=Alias', 1) == ['not-delivered', 'member-failed', 'not-delivered']
     if not partner.is_1984:
         other = partner.send('S=One', 'S=Team')
-        assert partner.report(other, 'S=Renumbered', 1, via_list='S=Team') == ['relayed', 'expanded']
+        assert partner.report(other, 'S=Renumbered', 1, via_list='S=Team') == ['sent', 'member-failed']
 
     partner.mta.stop()
     assert sql(partner.mta, """UPDATE track SET detail = json_remove(CAST(detail AS TEXT), '$.recipient',
                                '$.list-member', '$.via-list')
                                WHERE action LIKE 'reported-%' RETURNING 1""")
     partner.mta.start()
-    assert partner.application.statuses(sent) == ['relayed', 'relayed', 'failed']
+    assert partner.application.statuses(sent) == ['sent', 'sent', 'not-delivered']
 
 
 def test_a_report_with_further_attributes(partner):
     sent = partner.send('S=Dam', 'G=Jo/S=Dam', 'S=Desk')
-    assert partner.report(sent, 'G=Jo/S=Dam', 1) == ['relayed', 'failed', 'relayed'], 'renumbered'
-    assert partner.report(sent, 'G=Al/S=Dam', 1, True) == ['delivered', 'failed', 'relayed'], 'completed'
+    assert partner.report(sent, 'G=Jo/S=Dam', 1) == ['sent', 'not-delivered', 'sent'], 'renumbered'
+    assert partner.report(sent, 'G=Al/S=Dam', 1, True) == ['delivered', 'not-delivered', 'sent'], 'completed'
     assert partner.report(sent, 'G=Night/S=Desk', 3, True, intended='S=Desk')[2] == 'delivered'
-    assert partner.outcomes(sent['id'])[2:] == ['redirected', 'delivered']
+    assert partner.outcomes(sent['id'])[2:] == ['delivered', 'delivered']
 
 
 def test_recipient_numbers_of_a_message_from_another_mta(partner):

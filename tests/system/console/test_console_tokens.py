@@ -203,7 +203,7 @@ def test_a_token_obeys_restrictions_and_learns_nothing_about_others(console):
     assert 'hidden' in Api(mta).ask('GET', '/v1/address', text='hiden').body['message']
     assert 'hidden' not in ann.ask('POST', 'send', {'to': ['hiden']}).body['message']
     sent = ann.send(to=['staff', 'away', 'closed'], text='t')
-    wait_for(lambda: ann.statuses(sent) == ['expanded', 'delivered', 'failed'], 'all outcomes are known')
+    wait_for(lambda: ann.statuses(sent) == ['delivered', 'delivered', 'not-delivered'], 'all outcomes')
     assert not re.search('hidden|bob|cn=|S=', json.dumps(ann.get('status', id=sent['id'])))
     assert 'S=staff' in Api(mta).get('/v1/track/status', id=sent['id'])['recipients'][0]['address']
     theirs = {'mailbox': mta.place.mailbox('bob'), 'id': mta.wait_messages('bob', 1)[0]['id']}

@@ -168,5 +168,5 @@ def test_generated_clients_exchange_an_edifact_file_and_a_flight_plan(partners):
             assert entry['message']['ats']['priority'] == 'FF'
             assert entry['message']['text'].splitlines() == FLIGHT_PLAN.splitlines()
 
-        send_and_see_report(sender, 'typo', address.replace('erp', 'nobody'), 'failed', text='Hello')
+        send_and_see_report(sender, 'typo', address.replace('erp', 'nobody'), 'not-delivered', text='Hello')
         assert receiver.call('listEntries', wait=0)['items'] == []

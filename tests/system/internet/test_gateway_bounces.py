@@ -67,7 +67,8 @@ def test_the_failure_of_one_member_of_an_alias_names_that_member(crossing):
     [result] = x.results(2)
     assert 'gone' in result['address'] and 'team' in result['intended']
     [message] = Api(x.mta).get('/v1/track/search', mts_id=sent)['items']
-    assert [recipient['outcome'] for recipient in message['recipients']] == ['redirected', 'not-delivered']
+    assert [(r['outcome'], r.get('step')) for r in message['recipients']] == [
+        ('not-delivered', 'redirected'), ('not-delivered', None)]
     assert 'resend-safe' not in message['recipients'][0]
 
 

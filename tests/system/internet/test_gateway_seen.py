@@ -205,10 +205,10 @@ def test_the_words_of_the_mail_server_are_in_queue_tracking_and_connector(x):
     def replies():
         return [(r['outcome'], r.get('reply')) for r in found(x, 'to:grey')[0]['recipients']]
     wait_for(lambda: all(reply for _, reply in replies()) and
-             [outcome for outcome, _ in replies()].count('on-its-way') == 1, 'all replies are tracked')
+             [outcome for outcome, _ in replies()].count('pending') == 1, 'all replies are tracked')
     assert replies() == [('sent', 'the mail server says 250 ok'),
                          ('not-delivered', 'the mail server says 550 5.1.1 nobody of that name'),
-                         ('on-its-way', waits)]
+                         ('pending', waits)]
     assert x.mta.ctl('queue', 'show', x.mta.queue()[0]['id'])['reason'] == waits
     connector = x.mta.ctl('connector', 'show', 'to gate')
     assert connector['gateway'] == gateway_dn(x.here) and 'jeopardized' not in str(connector)
@@ -378,5 +378,5 @@ def test_refusals_outlast_a_restart_of_the_mta(x):
         client.mail(SENDER)
         assert client.rcpt('stranger@example.net')[0] == 550
     x.mta.start()
-    assert found(x, 'to:stranger@example.net')[0]['recipients'][0]['outcome'] == 'refused'
+    assert found(x, 'to:stranger@example.net')[0]['recipients'][0]['step'] == 'refused'
     assert not x.mta.events(DENIED) and not x.mta.events(NOT_CONFIGURED)

@@ -51,7 +51,7 @@ def test_a_copy_that_fails_elsewhere_is_not_reported_to_the_originator(world):
     """It is still queued when its MTA is killed."""
     def outcomes(mta):
         [message] = [row for row in Api(mta).get('/v1/track/search')['items'] if row['mts-id'] == sent]
-        return [recipient['outcome'] for recipient in message['recipients']]
+        return [recipient.get('step', recipient['outcome']) for recipient in message['recipients']]
 
     here, there = Place('london'), Place('paris', country='FR')
     london = start(world, here, [there], cy={'deputy': there.user('nobody'), 'deliver-to-both': True})
@@ -119,7 +119,7 @@ def test_tracking_over_two_mtas(world):
     send(first, london.user('cy'), '--report', 'delivery')
     first.wait_reports('ann', 1)
     [message] = [m for m in Api(first).get('/v1/track/search')['items'] if m['kind'] == 'message']
-    assert [(r['address'], r['outcome'], r.get('detail')) for r in message['recipients']] == [
-        (london.user('cy'), 'redirected', paris.user('di')),
-        (paris.user('di'), 'redirected', paris.user('bob')),
-        (paris.user('bob'), 'delivered', None)]
+    assert [(r['address'], r['outcome'], r.get('step'), r.get('detail')) for r in message['recipients']] == [
+        (london.user('cy'), 'delivered', 'redirected', paris.user('di')),
+        (paris.user('di'), 'delivered', 'redirected', paris.user('bob')),
+        (paris.user('bob'), 'delivered', None, None)]

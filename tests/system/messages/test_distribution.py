@@ -57,8 +57,8 @@ def test_readers_and_tracking_see_the_lists(mta):
     assert 'Your list:' in mta.run('mailbox', 'read', 'bob', report['id'])[1]
     [tracked] = api.get('/v1/track/search', filter='outcome:expanded')['items']
     assert {surname(r['address']): r['outcome'] for r in tracked['recipients']} == {
-        'all': 'expanded', 'sales': 'expanded', 'ann': 'delivered', 'bob': 'delivered',
-        'typo': 'not-delivered', 'board': 'not-delivered', 'luc': 'on-its-way'}
+        'all': 'member-failed', 'sales': 'pending', 'ann': 'delivered', 'bob': 'delivered',
+        'typo': 'not-delivered', 'board': 'not-delivered', 'luc': 'pending'}
     assert 'distributed' in [record['action'] for record in api.get('/v1/track', **{'mts-id': mts_id})]
 
     mta.ctl(*send, '--no-lists')

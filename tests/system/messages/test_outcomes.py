@@ -34,9 +34,9 @@ EXPIRED = tlv(0xa1, integer(0, 0x80), integer(5, 0x81))
 Report = collections.namedtuple('Report', 'result surname number has_history', defaults=['team', 1, False])
 Shown = collections.namedtuple('Shown', 'tracking status state folder flag', defaults=[None])
 ARRIVED = Shown('delivered', 'delivered', 'delivered', 'sent')
-BOUNCED = Shown('not-delivered', 'failed', 'not-delivered', 'failed', 'resend-safe')
+BOUNCED = Shown('not-delivered', 'not-delivered', 'not-delivered', 'failed', 'resend-safe')
 DOUBTFUL = BOUNCED._replace(flag=None)
-PARTLY = Shown('expanded', 'expanded', 'member-failed', 'sent')
+PARTLY = Shown('member-failed', 'member-failed', 'member-failed', 'sent')
 
 CASES = {
     'renumbered and respelled': ([Report(UNKNOWN, 'TEAM', 7)], BOUNCED),
@@ -51,7 +51,7 @@ CASES = {
     'member, with history': ([Report(UNKNOWN, 'gone', 2, True)], PARTLY),
     'members': ([Report(UNKNOWN, 'gone'), Report(DELIVERED, 'dino')], PARTLY),
     'list and members': ([Report(DELIVERED), Report(UNKNOWN, 'gone'), Report(DELIVERED, 'dino')],
-                         ARRIVED._replace(state='member-failed')),
+                         PARTLY),
 }
 
 
@@ -264,7 +264,8 @@ def test_a_reported_delivery_outranks_the_operator(site, command):
     sent = site.application.send(to=[site.partner.user('team')], text='t', report='delivery')
     site.mta.ctl('--yes', 'queue', command, wait_for(site.mta.queue, 'it is queued')[0]['item'])
     [status] = site.application.get('status', id=sent['id'])['recipients']
-    assert (status['status'], flags(status)) == ('failed', ['resend-safe'] if command == 'return' else [])
+    assert status['status'] == 'not-delivered'
+    assert flags(status) == (['resend-safe'] if command == 'return' else [])
     earlier.identifier = apdu.mts_id(site.mta.place.user('ann'), sent['id'])
     site.mta.ctl('connector', 'resume', 'to paris')
     site.partner.transfer(site.report(earlier, Report(DELIVERED)))

@@ -539,7 +539,7 @@ static void fake_track(void *ctx, const struct admin_query *query, struct admin_
                   "recipients", "address", "/S=Bob/ADMD= /C=FR/", "outcome", "not-delivered",
                   "time-ms", (json_int_t)1795348800104, "detail",
                   "unable-to-transfer/unrecognised-OR-name", "address", "/S=Eva/ADMD= /C=DE/",
-                  "outcome", "on-its-way", "next", before ? json_null() : json_integer(7)));
+                  "outcome", "pending", "next", before ? json_null() : json_integer(7)));
 }
 
 struct event_range {

@@ -656,7 +656,7 @@ static void messages_are_found_by_who_sent_them(void **state)
                      0);
     must_hold(out_of(s), "TIME                 FROM                 TO                   OUTCOME ");
     must_hold(out_of(s), "  /S=Ann/ADMD= /C=GB/  /S=Bob/ADMD= /C=FR/  not-delivered  ");
-    must_hold(out_of(s), "  on-its-way     - ");
+    must_hold(out_of(s), "  pending        - ");
     must_hold(out_of(s), "  [/ADMD= /C=GB/;EX1.1]\n");
     /* the last question, which went on where the answer before had ended */
     must_hold(s->fake.last, "track search S=Ann - 1795219200000 1795375800000 7 100");

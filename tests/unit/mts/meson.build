@@ -1,5 +1,6 @@
 corpus_dir = '-DCORPUS_DIR="@0@"'.format(meson.project_source_root() / 'tests/fuzz/corpus')
-foreach name : ['common', 'trace', 'extension', 'envelope', 'report', 'submit', 'recipient_outcome']
+foreach name : ['common', 'trace', 'extension', 'envelope', 'report', 'submit', 'recipient_outcome',
+                'message_summary']
   test('mts-' + name,
     executable('test_mts_' + name, 'test_' + name + '.c', c_args: [corpus_dir],
       dependencies: [dep_lib_mts, dep_cmocka]),

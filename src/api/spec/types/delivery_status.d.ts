@@ -3,10 +3,11 @@
 
 declare namespace Api {
   /**
-   * pending: still at this MTA. relayed: passed to the next MTA, with no report so far. expanded:
-   * accepted by a distribution list.
+   * pending: a copy is still at this MTA. sent: the next MTA has it, with no report so far.
+   * member-failed: a list member or one of several recipients has failed, but others have the
+   * message or may have it. not-delivered: every copy has failed.
    */
-  type DeliveryState = 'pending' | 'relayed' | 'delivered' | 'expanded' | 'failed';
+  type DeliveryState = 'pending' | 'sent' | 'delivered' | 'member-failed' | 'not-delivered';
 
   /** The delivery status for one recipient. */
   interface RecipientStatus {
@@ -26,16 +27,18 @@ declare namespace Api {
     'resend-safe'?: true;
     /**
      * With `delivered`: a gateway has passed the message to a system that confirms nothing, so the
-     * status can still change to `failed`.
+     * status can still change to `not-delivered`.
      */
     handover?: true;
   }
 
   /**
    * The delivery status of a sent message.
-   * @example {"recipients": [{"status": "delivered", "time-ms": 1798761600000}]}
+   * @example {"status": "delivered", "recipients": [{"status": "delivered", "time-ms": 1798761600000}]}
    */
   interface DeliveryStatus {
+    /** The status of all recipients together. */
+    status: DeliveryState;
     /** The recipients that the sender specified, in the order to, cc, bcc. */
     recipients: RecipientStatus[];
   }

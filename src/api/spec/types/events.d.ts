@@ -123,6 +123,8 @@ declare namespace Api {
     mailbox?: Dn;
     list?: Dn;
     members?: Integer;
+    /** In an expansion: no delivery report of the list stands for those of its members. */
+    unconfirmed?: true;
     /** The mailbox or list for which a duplicate was suppressed, or that a probe reached. */
     object?: Dn;
     user?: string;
@@ -158,23 +160,22 @@ declare namespace Api {
     tone?: Tone;
   }
 
-  type TrackOutcome =
-    | 'on-its-way'
-    | 'held'
-    | 'sent'
-    | 'redirected'
-    | 'delivered'
-    | 'expanded'
-    | 'not-delivered'
-    | 'refused'
-    | 'returned'
-    | 'deleted'
-    | 'cancelled'
-    | 'dead-letter';
-
   interface TrackedRecipient {
     address: string;
-    outcome: TrackOutcome;
+    /** A local list has the outcome of its members, and a redirected recipient that of its target. */
+    outcome: DeliveryState;
+    /** The last step, if it says more than the outcome. */
+    step?:
+      | 'held'
+      | 'redirected'
+      | 'expanded'
+      | 'refused'
+      | 'returned'
+      | 'deleted'
+      | 'cancelled'
+      | 'dead-letter';
+    /** The sender did not specify this recipient; a list or a redirection has added it. */
+    added?: true;
     /** As in TrackDetail. */
     'unreadable-for-pp'?: boolean;
     'time-ms'?: Instant;
@@ -196,7 +197,7 @@ declare namespace Api {
     'report-requested'?: true;
     /** The report that decided the outcome names this other address, such as an alias's target. */
     'reported-for'?: string;
-    /** The recipient is a list, and another MTA has reported the failure of a member. */
+    /** A member of this list has failed. The outcome can still be pending. */
     'member-failed'?: true;
     /** As in RecipientStatus. */
     handover?: true;
@@ -243,6 +244,12 @@ declare namespace Api {
      * The EDI control references, such as "4711, 4712". Returned under the same conditions as ipm.
      */
     reference?: string;
+    /** The outcome of all recipients together. Release 0.8 returns neither it nor the counts. */
+    outcome?: DeliveryState;
+    /** The number of recipients that the sender specified. */
+    'recipient-count'?: Integer;
+    /** The number of recipients and list members whose copy has failed. */
+    failures?: Integer;
     recipients: TrackedRecipient[];
     /** The number of recipients omitted. Without all-recipients, a search lists 1000. */
     'more-recipients'?: Integer;

@@ -16,6 +16,17 @@
 
 enum { LIMIT = 100 };
 
+static void add_step_and_detail(struct table *table, const json_t *recipient)
+{
+    const char *step = x4_json_text(recipient, "step");
+    const char *detail = x4_json_text_or(recipient, "detail", "");
+
+    if (step)
+        table_add_format(table, "%s%s%s", step, *detail ? ": " : "", conf_dn_leaf(detail));
+    else
+        table_add_leaf(table, recipient, "detail");
+}
+
 static void show_messages(const json_t *json)
 {
     struct table table;
@@ -33,7 +44,7 @@ static void show_messages(const json_t *json)
             table_add_member(&table, r, "outcome");
             if (has_subjects)
                 table_add_marked(&table, m, x4_json_text(m, "subject"));
-            table_add_leaf(&table, r, "detail");
+            add_step_and_detail(&table, r);
             table_add_mts_id(&table, m, "mts-id");
         }
     }
@@ -48,7 +59,7 @@ static void summarize(const json_t *found, struct verdict *v)
     size_t reports = 0;
 
     JSON_FOR(m, messages) {
-        tally_add(&tally, listed_recipient(m));
+        tally_add(&tally, listed_outcome(m));
         if (x4_json_text_is(m, "kind", "report"))
             reports++;
     }
@@ -61,8 +72,9 @@ static void summarize(const json_t *found, struct verdict *v)
 static void add_row(struct table *table, const json_t *m, bool has_subjects)
 {
     const json_t *worst = listed_recipient(m);
-    const long long others = (long long)json_array_size(json_object_get(m, "recipients")) - 1 +
-                             x4_json_int(m, "more-recipients");
+    const json_t *outcome = listed_outcome(m);
+    const long long others = x4_json_int(m, "recipient-count") - !x4_json_flag(worst, "added");
+    const long long failures = x4_json_int(m, "failures");
 
     table_add_time(table, m, "time-ms");
     table_add(table, x4_json_text_is(m, "kind", "report")
@@ -70,7 +82,11 @@ static void add_row(struct table *table, const json_t *m, bool has_subjects)
                          : person_text(x4_json_text(m, "originator")).text);
     table_add_format(table, "%s%s", person_text(x4_json_text(worst, "address")).text,
                      others > 0 ? phrase_of(" +%lld", others).text : "");
-    table_add(table, outcome_of(worst)->word);
+    if (failures && !x4_json_flag(worst, "matches") &&
+        x4_json_text_is(outcome, "outcome", "pending"))
+        table_add_format(table, "%s, %lld failed", outcome_of(outcome)->word, failures);
+    else
+        table_add(table, outcome_of(outcome)->word);
     if (has_subjects)
         table_add_marked(table, m, x4_json_text(m, "subject"));
     table_add_mts_id(table, m, "mts-id");
@@ -82,8 +98,7 @@ static void suggest_tracking(const char *mts_id)
     char local[PATH_MAX_LEN];
 
     snprintf(local, sizeof(local), "%.*s", SLICE_ARG(mts_identifier_local_text(slice_str(mts_id))));
-    suggest_command("see why it has not arrived", "track", *local && *local != '-' ? local : mts_id,
-                    NULL);
+    suggest_command("see what went wrong", "track", *local && *local != '-' ? local : mts_id, NULL);
 }
 
 static void print_details(const json_t *found)
@@ -96,11 +111,11 @@ static void print_details(const json_t *found)
     if (json_array_size(messages) == 0)
         return;
     JSON_FOR(m, messages) {
-        const char *tone = outcome_of(listed_recipient(m))->tone;
+        const char *tone = outcome_of(listed_outcome(m))->tone;
 
         if (x4_json_text(m, "subject"))
             has_subjects = true;
-        if (tone && words_index("bad|warn", tone) >= 0)
+        if (words_index("bad|warn", tone) >= 0)
             failed = m;
     }
     printf("\n");

@@ -18,6 +18,7 @@ static const struct csv_column columns[] = {
     {"detail", "detail", .is_of_part = true},
     {"security-label", "security-label"},
     {"subject", "subject"},
+    {"step", "step", .is_of_part = true},
     {NULL},
 };
 

@@ -3,6 +3,7 @@
  * has not arrived. The sentences for the steps and for a failure are the daemon's. */
 #include "prog/x400ctl/operate/track_message.h"
 
+#include "base/words.h"
 #include "conf/directory/index/typed_address.h"
 #include "ipm/types/ats.h"
 #include "mts/identifier_text.h"
@@ -115,30 +116,28 @@ static void list(const json_t *history)
 
 /* ---- the verdict ----------------------------------------------------------------------------- */
 
-/* Worst first. A list and a recipient who has a deputy are not the end of a way. */
+/* Worst first. A row is named after an outcome, or after a step that says more about it. */
 static const struct outcome outcomes[] = {
     {"not-delivered", "bad", "not delivered", "Not delivered to"},
-    {"refused", "bad", "rejected", "Rejected, so not delivered to", "refused"},
-    {"returned", "bad", "bounced", "Bounced by an operator, so not delivered to", "returned"},
-    {"deleted", "bad", "deleted", "Deleted by an operator, so not delivered to"},
-    {"dead-letter", "bad", "dead letter", "Kept as a dead letter in"},
-    {"overdue", "warn", "report overdue", "Relayed, but the report is overdue for"},
-    {"cancelled", "off", "cancelled", "Cancelled by its originator, so not delivered to"},
-    {"held", "off", "held", "Held in the queue for"},
-    {"on-its-way", "busy", "pending", "Delivery is pending for", "waiting"},
-    {"sent", "idle", "relayed", "Relayed to the next MTA for", "sent on"},
+    {"refused", "bad", "not delivered (refused)", "Refused by a gateway, so not delivered to"},
+    {"returned", "bad", "not delivered (returned)", "Returned by an operator, so not delivered to"},
+    {"deleted", "bad", "not delivered (deleted)", "Deleted by an operator, so not delivered to"},
+    {"dead-letter", "bad", "not delivered (dead letter)",
+     "Not delivered, but kept as a dead letter in"},
+    {"member-failed", "warn", "member failed", NULL},
+    {"overdue", "warn", "sent (report overdue)", "Sent, but the report is overdue for"},
+    {"cancelled", "off", "not delivered (cancelled)",
+     "Cancelled by its originator, so not delivered to"},
+    {"held", "off", "pending (held)", "Delivery is pending, and held in the queue, for"},
+    {"pending", "busy", "pending", "Delivery is pending for"},
+    {"sent", "idle", "sent", "Sent to the next MTA for"},
     {"delivered", "ok", "delivered", "Delivered to"},
-    {"redirected", NULL, "redirected", "Redirected from"},
-    {"expanded", NULL, "expanded", "Accepted by the list"},
-    {"", NULL, "unknown", "No delivery status for"},
+    {"", "idle", "unknown", "No delivery status for"},
 };
 _Static_assert(sizeof(outcomes) / sizeof(outcomes[0]) == OUTCOMES, "one count for each");
 
-static size_t outcome_index(const json_t *recipient)
+static size_t index_of_name(const char *name)
 {
-    const char *name = json_object_get(recipient, "overdue-ms")
-                           ? "overdue"
-                           : x4_json_text_or(recipient, "outcome", "");
     size_t i = 0;
 
     while (i + 1 < OUTCOMES && strcmp(outcomes[i].name, name) != 0)
@@ -146,41 +145,77 @@ static size_t outcome_index(const json_t *recipient)
     return i;
 }
 
-const struct outcome *outcome_of(const json_t *recipient)
+static size_t outcome_index(const json_t *tracked)
 {
-    return &outcomes[outcome_index(recipient)];
+    const char *step =
+        x4_json_int(tracked, "overdue-ms") ? "overdue" : x4_json_text(tracked, "step");
+
+    if (step && *outcomes[index_of_name(step)].name)
+        return index_of_name(step);
+    return index_of_name(x4_json_text_or(tracked, "outcome", ""));
 }
 
-const json_t *worst_recipient(const json_t *message)
+const struct outcome *outcome_of(const json_t *tracked)
 {
-    json_t *worst = NULL;
+    return &outcomes[outcome_index(tracked)];
+}
+
+static bool is_passed_on(const json_t *recipient)
+{
+    return words_index("expanded|redirected", x4_json_text_or(recipient, "step", "")) >= 0;
+}
+
+static bool has_own_copy(const json_t *recipient)
+{
+    return !is_passed_on(recipient);
+}
+
+static bool is_as_sent(const json_t *recipient)
+{
+    return !x4_json_flag(recipient, "added");
+}
+
+static bool is_match(const json_t *recipient)
+{
+    return x4_json_flag(recipient, "matches");
+}
+
+static const json_t *worst_among(const json_t *message, bool (*counts)(const json_t *recipient))
+{
+    const json_t *worst = NULL;
 
     JSON_FOR(r, json_object_get(message, "recipients")) {
-        if (!worst || outcome_index(r) < outcome_index(worst))
+        if (counts(r) && (!worst || outcome_index(r) < outcome_index(worst)))
             worst = r;
     }
     return worst;
 }
 
-const json_t *listed_recipient(const json_t *message)
+/* The copy that needs attention most, which may be that of a list member. */
+static const json_t *worst_recipient(const json_t *message)
 {
-    const json_t *worst = NULL;
-
-    JSON_FOR(r, json_object_get(message, "recipients")) {
-        if (!x4_json_flag(r, "matches"))
-            continue;
-        /* The mail went on to list members or to a deputy. */
-        if (!outcome_of(r)->tone || x4_json_flag(r, "member-failed"))
-            return worst_recipient(message);
-        if (!worst || outcome_index(r) < outcome_index(worst))
-            worst = r;
-    }
-    return worst ? worst : worst_recipient(message);
+    return worst_among(message, has_own_copy);
 }
 
-void tally_add(struct outcome_tally *t, const json_t *recipient)
+const json_t *listed_recipient(const json_t *message)
 {
-    t->count[outcome_index(recipient)]++;
+    const json_t *match = worst_among(message, is_match);
+
+    return match ? match : worst_among(message, is_as_sent);
+}
+
+const json_t *listed_outcome(const json_t *message)
+{
+    const json_t *recipient = listed_recipient(message);
+    const bool says_more =
+        json_equal(json_object_get(recipient, "outcome"), json_object_get(message, "outcome"));
+
+    return is_match(recipient) || says_more ? recipient : message;
+}
+
+void tally_add(struct outcome_tally *t, const json_t *tracked)
+{
+    t->count[outcome_index(tracked)]++;
     t->all++;
 }
 
@@ -204,7 +239,11 @@ void tally_summarize(const struct outcome_tally *t, const char *noun, struct ver
 static void summarize_one(const json_t *message, const json_t *recipient, struct verdict *v)
 {
     const struct outcome *o = outcome_of(recipient);
-    const char *cause = x4_json_text(json_object_get(recipient, "cause"), "text");
+    const json_t *failed =
+        x4_json_text_is(recipient, "outcome", "not-delivered") && is_passed_on(recipient)
+            ? worst_recipient(message)
+            : recipient;
+    const char *cause = x4_json_text(json_object_get(failed, "cause"), "text");
     const char *address = x4_json_text_or(recipient, "address", "");
 
     if (x4_json_text_is(message, "kind", "probe") &&
@@ -213,12 +252,15 @@ static void summarize_one(const json_t *message, const json_t *recipient, struct
     else if (x4_json_flag(recipient, "handover"))
         verdict_set(v, "ok", "%s the mail system of %s, which does not confirm deliveries",
                     o->sentence, person_text(address).text);
-    else if (x4_json_text_is(recipient, "outcome", "dead-letter"))
+    else if (x4_json_text_is(recipient, "step", "dead-letter"))
         verdict_set(v, "bad", "%s “%s”", o->sentence,
                     conf_dn_leaf(x4_json_text_or(recipient, "detail", address)));
+    else if (x4_json_text_is(recipient, "outcome", "member-failed"))
+        verdict_set(v, o->tone, "Accepted by the list %s, but a member failed",
+                    person_text(address).text);
     else
-        verdict_set(v, o->tone ? o->tone : "idle", "%s %s%s%s", o->sentence,
-                    person_text(address).text, cause ? ". " : "", cause ? cause : "");
+        verdict_set(v, o->tone, "%s %s%s%s", o->sentence, person_text(address).text,
+                    cause ? ". " : "", cause ? cause : "");
 }
 
 static void summarize(const json_t *history, struct verdict *v)
@@ -229,20 +271,21 @@ static void summarize(const json_t *history, struct verdict *v)
     struct outcome_tally tally = {.all = 0};
 
     JSON_FOR(r, json_object_get(message, "recipients")) {
-        if (outcome_of(r)->tone)
+        if (is_as_sent(r))
             tally_add(&tally, r);
     }
     if (tally.all > 1)
         tally_summarize(&tally, "recipient", v);
-    else if (worst_recipient(message))
-        summarize_one(message, worst_recipient(message), v);
+    else if (tally.all == 1)
+        summarize_one(message, worst_among(message, is_as_sent), v);
     else if (last) /* Its arrival has expired, or a report has only passed this MTA. */
         verdict_set(v, x4_json_text_or(last, "tone", "idle"), "%s", step_text(last));
     else
         verdict_set(v, "warn", "No tracking records found for this message");
-    if (x4_json_int(message, "more-recipients"))
+    if (tally.all < (size_t)x4_json_int(message, "recipient-count"))
         snprintf(v->text + strlen(v->text), sizeof(v->text) - strlen(v->text),
-                 "; %lld more not counted", x4_json_int(message, "more-recipients"));
+                 "; %lld more not counted",
+                 x4_json_int(message, "recipient-count") - (long long)tally.all);
 }
 
 /* ---- the facts ------------------------------------------------------------------------------- */
@@ -259,6 +302,10 @@ static void print_recipients(const json_t *message)
                 continue;
             if (count == 1)
                 print_member_fact("To", r, "address");
+            else if (x4_json_text_is(r, "step", "redirected"))
+                print_fact(shown ? "" : "To", "%s  (redirected to %s: %s)",
+                           x4_json_text_or(r, "address", "?"),
+                           person_text(x4_json_text(r, "detail")).text, outcomes[outcome].word);
             else
                 print_fact(shown ? "" : "To", "%s  (%s)", x4_json_text_or(r, "address", "?"),
                            outcomes[outcome].word);
@@ -324,6 +371,9 @@ static void advise(const json_t *history)
     struct buf text;
 
     buf_init(&text, PATH_MAX_LEN);
+    if (x4_json_text_is(message, "outcome", "member-failed"))
+        print_advice("The other recipients have the message, or may have it. Resend it only to "
+                     "those that failed.");
     if (strcmp(outcome, "not-delivered") == 0) {
         const bool is_ours = !x4_json_text(worst, "report") || x4_json_text(worst, "reply");
 
@@ -338,7 +388,7 @@ static void advise(const json_t *history)
     } else if (strcmp(outcome, "refused") == 0) {
         print_advice(x4_json_text(cause, "advice"));
         advise_on_refusal(history);
-    } else if (strcmp(outcome, "on-its-way") == 0 || strcmp(outcome, "held") == 0) {
+    } else if (strcmp(outcome, "pending") == 0 || strcmp(outcome, "held") == 0) {
         filter_put_term("id", mts_identifier_local_text(slice_str(x4_json_text(message, "mts-id"))),
                         &text);
         suggest_command("see why it is queued", "queue", "list", "--filter", buf_cstr(&text), NULL);

@@ -125,11 +125,8 @@ static const char *filter_of(struct ctl *ctl)
 
 static void add_outcome(struct table *table, const json_t *message, const char *name)
 {
-    const struct outcome *outcome = outcome_of(worst_recipient(message));
-    const bool needs_keyword = outcome->keyword && !output_is_for_people();
-
     (void)name;
-    table_add(table, needs_keyword ? outcome->keyword : outcome->word);
+    table_add(table, outcome_of(listed_outcome(message))->word);
 }
 
 static void list_found(const json_t *found)

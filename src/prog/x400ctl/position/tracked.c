@@ -57,7 +57,7 @@ static int add_waiting(struct ctl *ctl, json_t *found, int64_t oldest_ms)
     int status;
 
     search.filter =
-        arena_printf(&ctl->names, "outcome:on-its-way,held since:%s %s",
+        arena_printf(&ctl->names, "outcome:pending since:%s %s",
                      utc_text(oldest_ms - MINUTE_MS).text, x4_json_text(found, "tracking"));
     if (search.filter)
         status = search_each(ctl, &search, search_collect, waiting);

@@ -8,7 +8,7 @@ import { useLoad } from '../../resource';
 import { Grid, Notice, Section, Text, Time, type Column } from '../../ui';
 import { Correspondent } from '../correspondent';
 import { RowLabel } from '../message/label';
-import { outcomeOf } from '../track/words';
+import { summaryOf } from '../track/words';
 
 const ROWS = 10;
 const CLOCKS_DIFFER_MS = 60_000;
@@ -29,7 +29,7 @@ const COLUMNS: Column<Api.TrackedMessage>[] = [
   { title: 'MTS identifier', cell: (m) => localId(m['mts-id']) },
   {
     title: 'Outcome',
-    cell: (m) => [...new Set(m.recipients.map((each) => outcomeOf(each)[1]))].join(', '),
+    cell: (m) => summaryOf(m)[1],
   },
 ];
 
@@ -50,7 +50,7 @@ async function askBacklog(signal: AbortSignal) {
 
 async function findWaiting(words: string, oldestMs: number, signal: AbortSignal) {
   const since = new Date(oldestMs - CLOCKS_DIFFER_MS).toISOString().replace(/\.\d+/, '');
-  const filter = `outcome:on-its-way,held since:${since} ${words}`;
+  const filter = `outcome:pending since:${since} ${words}`;
   const rows: Api.TrackedMessage[] = [];
   let page: Answer<'GET /v1/track/search'> | undefined;
   do {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What became of one message, why, and where to mend it.
 import { shortAddress, withAddresses } from '../../address';
+import { call } from '../../api';
 import { count, encodePath, localId, nameOf, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
@@ -24,7 +25,7 @@ import { sentence } from '../events/words';
 import { Label } from '../message/label';
 import { hotlineText, useHistory, type History, type Result } from './history';
 import { Steps } from './timeline';
-import { causeOf, isWaiting, outcomeOf, stepOf } from './words';
+import { causeOf, isPassedOn, isWaiting, outcomeOf, stepOf, worstFirst } from './words';
 
 const RECIPIENTS_MOST = 50;
 
@@ -56,8 +57,8 @@ function failureSource({ reply, report, peer, mta }: Result): string {
 
 function Why({ result }: { result: Result }) {
   const { text, advice } = causeOf(result);
-  const { outcome, detail, mta, why, reason, diagnostic } = result;
-  const ordered = outcome === 'returned';
+  const { step, detail, mta, why, reason, diagnostic } = result;
+  const ordered = step === 'returned';
   const who = failureSource(result);
   return (
     <div class="track-why">
@@ -91,12 +92,23 @@ function Recipient({ result, mtsId }: { result: Result; mtsId: string }) {
             <Text>{result.reply.replace(/^./, (first) => first.toUpperCase())}</Text>
           </p>
         )}
-        {result.outcome === 'sent' && (
+        {result.step === 'redirected' && (
           <p class="dim">
-            <Text>{`Relayed via “${nameOf(result.connector ?? '')}”. ${awaited}`}</Text>
+            <Text>{`Redirected to ${shortAddress(result.detail)}`}</Text>
           </p>
         )}
-        {isWaiting(result) && (
+        {result.outcome === 'member-failed' && (
+          <p class="dim">
+            The other members of this list have the message, or may have it. Resend it only to those
+            that failed.
+          </p>
+        )}
+        {result.outcome === 'sent' && !isPassedOn(result) && (
+          <p class="dim">
+            <Text>{`Sent via “${nameOf(result.connector ?? '')}”. ${awaited}`}</Text>
+          </p>
+        )}
+        {isWaiting(result) && !isPassedOn(result) && (
           <p class="dim">
             {result.peer ? (
               <Text>{`Queued at ${result.mta}`}</Text>
@@ -112,8 +124,7 @@ function Recipient({ result, mtsId }: { result: Result; mtsId: string }) {
 }
 
 function Summary({ message, results }: { message: Api.TrackedMessage; results: Result[] }) {
-  const delivered = (result: Result) => Number(result.outcome === 'delivered');
-  const shown = [...results].sort((a, b) => delivered(a) - delivered(b)).slice(0, RECIPIENTS_MOST);
+  const shown = worstFirst(results).slice(0, RECIPIENTS_MOST);
   const rest = results.length - shown.length + (message['more-recipients'] ?? 0);
   const facts = {
     From: shortAddress(message.originator),
@@ -158,9 +169,13 @@ function PeerEvents({ peer, filter, steps }: { peer: string; filter: string; ste
   );
 }
 
-function exportSteps({ steps }: History): void {
+async function exportSteps({ steps, message, results }: History): Promise<void> {
+  const query = { 'mts-id': message?.['mts-id'], 'all-recipients': true };
+  const whole = message?.['more-recipients'] && (await call('GET /v1/track/search', { query }));
+  const all = [...((whole && whole.items.at(-1)?.recipients) || []), ...results];
+  const outcomes = new Map(all.map(({ address, outcome }) => [address, outcome]));
   downloadCsv('message.csv', [
-    ['time', 'mta', 'mts-id', 'action', 'recipient', 'text'],
+    ['time', 'mta', 'mts-id', 'action', 'recipient', 'text', 'outcome'],
     ...steps.flatMap((step) =>
       (step.detail.recipients ?? [step.detail.address]).map((address) => [
         iso(step['time-ms']),
@@ -169,6 +184,7 @@ function exportSteps({ steps }: History): void {
         step.action,
         address,
         stepOf(step)[1],
+        outcomes.get(address ?? ''),
       ]),
     ),
   ]);

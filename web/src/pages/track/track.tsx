@@ -35,26 +35,25 @@ import { RowLabel } from '../message/label';
 import { asFilter } from './filter';
 import { TrackedMessage } from './message';
 import { Retention } from './timeline';
-import { outcomeOf } from './words';
+import { outcomeOf, summaryOf, worstFirst } from './words';
 
 type Message = Api.TrackedMessage;
 type Found = Answer<'GET /v1/track/search'>;
 
 const PAGE = 100;
 const NAMES_MOST = 4;
-const WORST_FIRST = ['bad', 'warn', 'off', 'busy', 'idle', 'ok'];
 const CHIPS = {
   'Last hour': 'since:-1h',
   'Since yesterday': 'since:yesterday',
   Urgent: 'priority:urgent',
-  'Pending or held': 'outcome:queued,held',
-  'Not delivered': 'outcome:not-delivered,bounced,deleted',
-  'Rejected by a gateway': 'outcome:rejected',
+  Pending: 'outcome:pending',
+  'Not delivered': 'outcome:not-delivered',
+  'Refused by a gateway': 'outcome:refused',
 };
 
 function recipients(message: Message) {
   const rest = message.recipients.length + (message['more-recipients'] ?? 0) - NAMES_MOST;
-  const matchesFirst = [...message.recipients].sort(
+  const matchesFirst = worstFirst(message.recipients).sort(
     (a, b) => Number(!a.matches) - Number(!b.matches),
   );
   return (
@@ -79,16 +78,10 @@ function recipients(message: Message) {
   );
 }
 
-function worstOutcome(message: Message) {
-  // What became of a list is told by its members.
-  const people = message.recipients.filter(({ outcome }) => outcome !== 'expanded');
-  const all = (people.length ? people : message.recipients).map(outcomeOf);
-  const [worst] = all.sort(([a], [b]) => WORST_FIRST.indexOf(a) - WORST_FIRST.indexOf(b));
-  if (!worst) return null;
-  const same = all.filter(([, word]) => word === worst[1]).length;
-  return (
-    <State tone={worst[0]}>{same < all.length ? `${count(same)} ${worst[1]}` : worst[1]}</State>
-  );
+function summary(message: Message) {
+  const [tone, word] = summaryOf(message);
+  const isHidden = message.failures && message.outcome === 'pending';
+  return <State tone={tone}>{isHidden ? `${word}, ${message.failures} failed` : word}</State>;
 }
 
 const COLUMNS: Column<Message>[] = [
@@ -105,7 +98,7 @@ const COLUMNS: Column<Message>[] = [
       </>
     ),
   },
-  { title: 'Outcome', width: 144, cell: worstOutcome },
+  { title: 'Outcome', width: 184, cell: summary },
   {
     title: 'Priority',
     width: 96,
@@ -141,7 +134,7 @@ function card(m: Message) {
   const facts = (
     <>
       <Time ms={m['time-ms']} />
-      {worstOutcome(m)}
+      {summary(m)}
       {m.ats && <Text>{`${m.ats} ${m.filed}`}</Text>}
       <RowLabel of={m} />
     </>
@@ -176,8 +169,8 @@ async function exportMessages(q: string, peer: string): Promise<void> {
   const head =
     'arrived mts-id content-id priority content-type octets last-trace originator recipient outcome at detail security-label';
   const subjects = asksForSubjects(peer);
-  // The subject comes last, so that the other columns have the same position for every user.
-  const titles = [...head.split(' '), ...(subjects ? ['subject'] : [])];
+  // The columns before the subject have the same position for every user.
+  const titles = [...head.split(' '), ...(subjects ? ['subject'] : []), 'step'];
   const found = await collect(
     asker(q, peer, { limit: 1000, subjects, 'all-recipients': true }),
     EXPORTED_MOST,
@@ -201,6 +194,7 @@ async function exportMessages(q: string, peer: string): Promise<void> {
       iso(r['time-ms'] ?? NaN),
       r.detail,
       ...last,
+      r.step,
     ]);
   });
 }

@@ -2,30 +2,44 @@
 // The words for the outcomes of tracking. The sentences for its steps and causes come from the MTA.
 import type { Tone } from '../../ui';
 
-const OUTCOMES: Record<string, [Tone, string]> = {
-  'on-its-way': ['busy', 'pending'],
-  held: ['off', 'held'],
-  sent: ['idle', 'relayed'],
-  delivered: ['ok', 'delivered'],
-  redirected: ['idle', 'redirected'],
-  expanded: ['ok', 'expanded'],
-  'not-delivered': ['bad', 'not delivered'],
-  refused: ['bad', 'rejected'],
-  returned: ['bad', 'bounced'],
-  deleted: ['bad', 'deleted'],
-  cancelled: ['off', 'cancelled'],
-  'dead-letter': ['bad', 'dead letter'],
-} satisfies Record<Api.TrackOutcome, [Tone, string]>;
+const TONES: Record<string, Tone> = {
+  'not-delivered': 'bad',
+  'member-failed': 'warn',
+  pending: 'busy',
+  sent: 'idle',
+  delivered: 'ok',
+} satisfies Record<Api.DeliveryState, Tone>;
 
-export function outcomeOf(recipient: Api.TrackedRecipient): [Tone, string] {
-  if (recipient['overdue-ms']) return ['warn', 'report overdue'];
-  return OUTCOMES[recipient.outcome] ?? ['off', 'unknown'];
+type Tracked = Pick<Api.TrackedRecipient, 'outcome' | 'step' | 'overdue-ms'>;
+
+const spaced = (word: string) => word.replaceAll('-', ' ');
+
+export const isPassedOn = ({ step }: Tracked) => step === 'expanded' || step === 'redirected';
+
+export function outcomeOf(tracked: Tracked): [Tone, string] {
+  const { outcome, step } = tracked;
+  if (tracked['overdue-ms']) return ['warn', 'sent (report overdue)'];
+  const isIntended = step === 'held' || step === 'cancelled';
+  const remark = step && !isPassedOn(tracked) ? ` (${spaced(step)})` : '';
+  return [isIntended ? 'off' : (TONES[outcome] ?? 'off'), spaced(outcome) + remark];
 }
 
-export const isWaiting = ({ outcome }: Api.TrackedRecipient) =>
-  outcome === 'on-its-way' || outcome === 'held';
-export const isFinal = (recipient: Api.TrackedRecipient) =>
-  !isWaiting(recipient) && recipient.outcome !== 'sent';
+/** A list that is cut short then still shows the recipients that need attention. */
+export function worstFirst<T extends Tracked>(recipients: readonly T[]): T[] {
+  const order = ['bad', 'warn', 'off', 'busy', 'idle', 'ok'];
+  const rank = (recipient: T) => order.indexOf(outcomeOf(recipient)[0]);
+  return [...recipients].sort((a, b) => rank(a) - rank(b));
+}
+
+/** A recipient with the message's outcome may say more about it. A 0.8 peer gives no summary. */
+export function summaryOf(message: Api.TrackedMessage): [Tone, string] {
+  const [worst] = worstFirst(message.recipients.filter(({ added }) => !added));
+  if (worst && (!message.outcome || worst.outcome === message.outcome)) return outcomeOf(worst);
+  return outcomeOf({ outcome: message.outcome ?? 'pending' });
+}
+
+export const isWaiting = ({ outcome }: Tracked) => outcome === 'pending';
+export const isFinal = ({ outcome }: Tracked) => outcome !== 'pending' && outcome !== 'sent';
 
 /** A peer of release 0.2.0 gives no sentences, so the names of X.411 and of its records stand in. */
 export const causeOf = ({ cause, reason, diagnostic }: Api.TrackedRecipient): Api.Cause =>
