@@ -80,6 +80,7 @@ static void publish(void *ctx)
     queue_statistics_refresh(l->task.c->statistics);
     node = control_own_node(l->task.c);
     json_object_set_new(node, "digest", attention_digest(l->task.c));
+    json_object_set_new(node, "occurrences", attention_occurrences(l->task.c, true));
     json_object_set_new(node, "gateways", gateways_published(l->task.c));
     /* The MTA compares the text with its row. Comparing with the previous JSON would miss changes,
      * because it shares values with the modules that update them, such as a gateway's alarms. */

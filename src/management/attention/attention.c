@@ -163,6 +163,7 @@ static void update_finding(struct attention *a, struct problem *m, const struct 
     if (!m->solved_ms && m->raised_ms && f->since_ms <= m->raised_ms)
         m->history.has_escalated = true;
     policy_apply(a->task.c, f, &m->history);
+    m->highest_severity = f->severity > m->highest_severity ? f->severity : m->highest_severity;
     if (f->severity > m->noted_severity) /* An escalated alert must be acknowledged again. */
         json_object_del(m->note, "owner");
     if (f->severity == ALERT_NOTICE && f->notice_headline)
@@ -263,8 +264,10 @@ static bool keep_as_solved(struct attention *a, struct problem *m, struct arena 
         m->raised_ms = 0;
         return false;
     }
-    if (last.event)
+    if (last.event) { /* Such an alert is not shown as resolved, but its end is logged. */
+        m->solved_ms = m->highest_severity > ALERT_NOTICE ? mta_wall(a->task.c->p.mta) : 0;
         return false;
+    }
     if (last.text && !m->solved_ms) {
         m->solved_ms = mta_wall(a->task.c->p.mta);
         m->forget_at = now + SOLVED_SHOWN_MS;
@@ -289,14 +292,15 @@ static bool keep_as_solved(struct attention *a, struct problem *m, struct arena 
  * a flapping alert does not fill the log. */
 static void remove_problem(struct attention *a, struct problem *m)
 {
-    struct mta *mta = a->task.c->p.mta;
-    struct store_txn *txn = m->note || m->raised_ms ? store_begin(mta_store(mta)) : NULL;
+    struct store_txn *txn = m->note || m->raised_ms ? store_begin(control_store(a->task.c)) : NULL;
 
     if (m->solved_ms)
         CONTROL_EVENT(a->task.c, EVENT_ATTENTION_SOLVED, EV_STR("matter", m->finding.headline),
                       EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000),
                       EV_STR("matter-id", m->id),
-                      EV_STR("outcome", m->closed ? m->closed : "resolved"));
+                      EV_STR("outcome", m->closed ? m->closed : "resolved"),
+                      EV_INT("ended-ms", m->solved_ms), EV_STR("detail", m->finding.text),
+                      EV_STR("alert-severity", alert_severities[m->highest_severity]));
     if (txn) {
         store_delete_note(txn, SLICE_LIT(PROBLEM_NOTES), slice_str(m->id));
         store_commit(&txn, NULL, NULL);

@@ -117,6 +117,10 @@ void attention_evaluate(struct control *c);
 /* Callback for each alert that the last evaluation found to be open. */
 typedef void problem_fn(void *ctx, const char *id, const struct finding *finding, int64_t since_ms);
 void attention_each_open(const struct control *c, problem_fn *each, void *ctx);
+/* Returns {id: {time-ms, ended-ms, severity, text}} for the shift report, with the alerts that are
+ * open or whose end has not been logged yet. The brief form is for the node's row in a shared
+ * store: it has a limit, and omits the details, which change often. */
+json_t *attention_occurrences(const struct control *c, bool is_brief);
 
 /* Starts the task that maintains the alert list. Free it with task_free(). Returns NULL if out of
  * memory. */

@@ -172,10 +172,13 @@ static void perform(struct control *c, struct problem *m, const struct action *a
         commit_note(p, m);
         return;
     }
-    if (can_dismiss(c, m))
+    if (can_dismiss(c, m)) {
         dismiss(c, m, action);
-    else if (m->found && !m->finding.part_of)
-        notify_dismissed(c->notify, m->finding.fault, action->user);
+    } else if (m->found) {
+        log_action(c, m, action, "acknowledged");
+        if (!m->finding.part_of)
+            notify_dismissed(c->notify, m->finding.fault, action->user);
+    }
     p->task.answer = json_pack("{s:s}", "id", m->id);
     acknowledge_events(p);
     attention_evaluate(c);

@@ -16,6 +16,7 @@ struct problem {
     struct policy_history history;
     bool found; /* The last evaluation found this alert. */
     int64_t since_ms, solved_ms;
+    enum alert_severity highest_severity;
     const char *closed; /* why the alert has ended without a recovery (Attention.closed), or NULL */
     int64_t forget_at;  /* monotonic time at which the alert is removed unless found again */
     /* A dismissal that takes effect in the background hides the finding until this monotonic time.

@@ -154,6 +154,7 @@ static json_t *other_node(const struct control *c, const struct cluster_node *n)
     json_t *published = x4_json_parse(n->figures);
 
     json_object_del(published, "digest");
+    json_object_del(published, "occurrences");
     json_object_del(published, MTA_SKEW_MEMBER);
     json_object_del(published, "gateways"); /* That is for management/gateways. */
     if (seen_state(c, n)) {

@@ -28,10 +28,15 @@ enum {
 };
 
 const struct series_kind series_kinds[SERIES_KINDS] = {
-    {"received", SERIES_RECEIVED, false},           {"sent", SERIES_SENT, false},
-    {"associations", SERIES_ASSOCIATIONS, true},    {"queued", SERIES_QUEUED, true},
-    {"submitted", SERIES_SUBMITTED, false},         {"delivered", SERIES_DELIVERED, false},
-    {"non-delivered", SERIES_NON_DELIVERED, false}, {"disk-free", SERIES_DISK_FREE, true},
+    {"received", SERIES_RECEIVED, false},
+    {"sent", SERIES_SENT, false},
+    {"associations", SERIES_ASSOCIATIONS, true},
+    {"queued", SERIES_QUEUED, true},
+    {"submitted", SERIES_SUBMITTED, false},
+    {"delivered", SERIES_DELIVERED, false},
+    {"non-delivered", SERIES_NON_DELIVERED, false},
+    {"disk-free", SERIES_DISK_FREE, true},
+    {"bounced", SERIES_BOUNCED, false},
 };
 
 const struct series_scale series_scales[SERIES_SCALES] = {
@@ -84,6 +89,8 @@ void series_row_add(struct series_row *to, const struct series_row *row)
         const int64_t *value = &row->column[series_kinds[i].column];
         bool is_new_minimum;
 
+        if (series_kinds[i].column >= SERIES_OCTETS_IN) /* The next loop adds these. */
+            continue;
         if (!series_kinds[i].is_level) {
             *sum += *value;
             continue;
@@ -188,8 +195,10 @@ static struct series_row read_whole(struct mta *mta)
     }};
     struct connector_figures f;
 
-    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q))
+    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q)) {
         now.column[SERIES_ASSOCIATIONS] += connector_figures(q, &f) ? f.associations : 0;
+        now.column[SERIES_BOUNCED] += q->traffic.bounced;
+    }
     return now;
 }
 

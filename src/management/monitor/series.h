@@ -49,7 +49,7 @@ enum series_column {
     SERIES_RETURNED,
     SERIES_DELAY_MS,
     SERIES_LONGEST_DELAY_MS, /* a maximum, while the others are sums */
-    SERIES_BOUNCED,          /* since release 0.5 */
+    SERIES_BOUNCED,          /* since release 0.5, and for the whole MTA since 0.9 */
     /* Messages by priority, since release 0.6. */
     SERIES_URGENT_IN,
     SERIES_NORMAL_IN,
@@ -65,7 +65,7 @@ struct series_row {
 };
 void series_row_add(struct series_row *to, const struct series_row *row);
 
-enum { SERIES_KINDS = 8, SERIES_ROWS = 60, SERIES_KEY = 64 };
+enum { SERIES_KINDS = 9, SERIES_ROWS = 60, SERIES_KEY = 64 };
 extern const struct series_kind {
     const char *name;
     enum series_column column;
@@ -109,3 +109,17 @@ void series_each_open(struct series *series, int scale, const char *dn, series_b
                       void *ctx);
 /* Returns the time at which recording of SERIES_RECENT started. */
 int64_t series_started_ms(const struct series *series);
+
+/* The sum of the whole MTA's rows for a period (series_total.c). */
+struct series_total {
+    int64_t from_ms, to_ms; /* The period consists of whole rows, and excludes to_ms. */
+    int scale;
+    char open_key[SERIES_KEY]; /* the block that was taken from memory */
+    struct series_row sum;
+};
+/* Rounds the period down to whole rows, and adds the rows that are in memory. A period that reaches
+ * into the future ends with the current row. Returns false if the period is empty or too old. */
+bool series_total_begin(struct series_total *total, struct control *c, int64_t from_ms,
+                        int64_t to_ms);
+/* Runs on a reader thread, and adds the stored rows. */
+int series_total_read(struct series_total *total, struct store *reader);

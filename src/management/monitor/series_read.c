@@ -344,7 +344,7 @@ void control_series(void *ctx, const struct admin_query *query, struct admin_rep
     else if (!r->kinds)
         task_refuse(r, X4_EINVAL,
                     "of: expected received, sent, associations or queued; without a connector, "
-                    "submitted, delivered, non-delivered and disk-free are also valid");
+                    "submitted, delivered, non-delivered, bounced and disk-free are also valid");
     else if (!read_period(query, r))
         task_refuse(r, X4_EINVAL, "from: must be earlier than 'to' and within the last 400 days");
     else

@@ -245,7 +245,7 @@ test('job: print the report of a busy shift on one page', async (world) => {
   await vera.sees(`call 40: ${HOSTILE_SHOWN}`);
   await vera.sees('more in the event log');
   await vera.check('events-report');
-  assert.match(await exported(vera), /"Submitted",1,.*"call 1: /s);
+  assert.match(await exported(vera), /Submitted,1,.*call 1: /s);
   for (const format of ['A4', 'Letter']) {
     const path = process.env.SHOTS && `${process.env.SHOTS}/events-report.pdf`;
     const pdf = await vera.page.pdf({

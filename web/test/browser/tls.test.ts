@@ -39,6 +39,6 @@ test('the shift report knows a renewal during which the file was unusable', asyn
   await certify(london, 'LONDON', 365);
   await says('Paris has never connected');
   await vera.click('Shift report');
-  await vera.sees(vera.row(/A certificate of “TCP” expires soon.*lasted/));
+  await vera.sees(vera.row(/A certificate of “TCP” cannot be used.*lasted/));
   await vera.seesNo('unresolved');
 });

@@ -49,6 +49,14 @@ CALL(GET, "/v1/traffic", VIEW, NONE, JSON, traffic, HERE(STORE),
 CALL(GET, "/v1/traffic/csv", VIEW, NONE, OCTETS, traffic_csv, HERE(STORE),
      "Export monthly traffic as a CSV file",
      PARAMS({"month", "string", "as for /v1/traffic"}, {"connector", "string", "as for /v1/traffic"}))
+#define SHIFT_PERIOD                                                                               \
+    {"from", "integer", "milliseconds since 1970; default: 8 hours before the end",                \
+     .is_time = true},                                                                             \
+    {"to", "integer", "milliseconds since 1970; default now", .is_time = true}
+CALL(GET, "/v1/shift-report", VIEW, NONE, JSON, shift_report, HERE(STORE),
+     "Summarize a period: traffic, alerts, warnings and operator actions", PARAMS(SHIFT_PERIOD))
+CALL(GET, "/v1/shift-report/csv", VIEW, NONE, OCTETS, shift_report_csv, HERE(STORE),
+     "Export the shift report as a CSV file", PARAMS(SHIFT_PERIOD))
 ROUTE(GET, "/v1/openapi.json", VIEW, NONE, JSON, admin_get_openapi, HERE(ALWAYS),
       "Get this OpenAPI description")
 ROUTE(GET, "/metrics", VIEW, NONE, TEXT, admin_get_metrics, HERE(ALWAYS),

@@ -15,7 +15,7 @@ command_fn cmd_node_list, cmd_node_ready, cmd_node_claim, cmd_node_missing, cmd_
     cmd_node_drain;
 command_fn cmd_queue_list, cmd_queue_show, cmd_queue_action;
 command_fn cmd_certificates, cmd_status, cmd_top;
-command_fn cmd_track, cmd_traffic, cmd_snmp;
+command_fn cmd_track, cmd_traffic, cmd_shift_report, cmd_snmp;
 command_fn cmd_trace_start, cmd_trace_list, cmd_trace_stop, cmd_trace_save, cmd_trace_delete;
 
 /* Starts a protocol trace for a connection test, and returns its name, which the test must use as

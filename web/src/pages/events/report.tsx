@@ -1,30 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // The shift report. It prints on one page, because its entries share LINES lines of fixed height.
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { withAddresses } from '../../address';
+import { SEVERITY_TONES } from '../../alert-rows';
+import { apiUrl, call } from '../../api';
 import { now } from '../../clock';
-import { count, withQuery } from '../../format';
+import { count, localId, withQuery } from '../../format';
 import { live } from '../../live';
 import { useLoad } from '../../resource';
 import { param, setParams } from '../../router';
 import { iso } from '../../time';
-import {
-  Button,
-  downloadCsv,
-  Loaded,
-  Notice,
-  PageHead,
-  Section,
-  State,
-  Text,
-  TextField,
-  Time,
-} from '../../ui';
-import { loadShift, minuteText, type Part } from './shift';
+import { Button, Loaded, Notice, PageHead, Section, State, Text, TextField, Time } from '../../ui';
 import { listHref } from './words';
+
+type Part = Api.ShiftPart;
 
 const LINES = 32;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
+
+const minuteText = (ms: number) => iso(ms).slice(0, 16);
 
 /** How many lines each part may show: what short ones leave goes to the others. */
 function share(parts: readonly Part[]): number {
@@ -45,20 +40,28 @@ function Lines({ part: { title, filter, lines, cut }, most }: { part: Part; most
     <Section title={title}>
       <table class="events-shift">
         <tbody>
-          {lines.slice(0, most).map(({ ms, tone, label, text, note }, index) => (
-            <tr key={index}>
-              <td>
-                <Time ms={ms} precision="minute" />
-              </td>
-              <td>{tone ? <State tone={tone}>{label}</State> : <Text>{label}</Text>}</td>
-              <td>
-                <Text>{text}</Text>
-              </td>
-              <td class="dim numeric">
-                <Text>{note}</Text>
-              </td>
-            </tr>
-          ))}
+          {lines
+            .slice(0, most)
+            .map(({ severity, subject, text, note, 'mts-id': id, ...line }, index) => (
+              <tr key={index}>
+                <td>
+                  <Time ms={line['time-ms']} precision="minute" />
+                </td>
+                <td>
+                  {severity ? (
+                    <State tone={SEVERITY_TONES[severity]}>{subject}</State>
+                  ) : (
+                    <Text>{subject}</Text>
+                  )}
+                </td>
+                <td>
+                  <Text>{withAddresses(text) + (id ? ` · ${localId(id)}` : '')}</Text>
+                </td>
+                <td class="dim numeric">
+                  <Text>{note}</Text>
+                </td>
+              </tr>
+            ))}
         </tbody>
       </table>
       {!lines.length && !cut && <p class="dim">None.</p>}
@@ -67,17 +70,6 @@ function Lines({ part: { title, filter, lines, cut }, most }: { part: Part; most
       )}
     </Section>
   );
-}
-
-function exportShift({ figures, parts }: Awaited<ReturnType<typeof loadShift>>): void {
-  downloadCsv('shift-report.csv', [
-    ['part', 'time', 'subject', 'text', 'note'],
-    ...Object.entries(figures).map(([name, value]) => ['Traffic', '', name, value, '']),
-    ...parts.flatMap(({ title, lines, cut }) => [
-      ...lines.map(({ ms, label, text, note }) => [title, iso(ms), label, text, note]),
-      ...(cut ? [[title, '', '', 'More in the event log', '']] : []),
-    ]),
-  ]);
 }
 
 /** A half-typed time has the value "". It stays in the field, and the report keeps its period. */
@@ -123,19 +115,28 @@ export function ShiftReport() {
   const [end] = useState(() => Math.ceil((now.peek() + 2000) / MINUTE_MS) * MINUTE_MS);
   const to = Date.parse(`${param('to')}Z`) || end;
   const from = Date.parse(`${param('from')}Z`) || to - 8 * HOUR_MS;
+  const query = { from, to };
   const shift = useLoad(from < to ? `${from} ${to}` : null, (signal) =>
-    loadShift(from, to, signal),
+    call('GET /v1/shift-report', { query, signal }),
   );
-  const period = [from, to].map((ms) => minuteText(ms).replace('T', ' ')).join(' to ');
+  const period = [shift.data?.['from-ms'] ?? from, shift.data?.['to-ms'] ?? to]
+    .map((ms) => minuteText(ms).replace('T', ' '))
+    .join(' to ');
   return (
     <div class="stack events-report" style={{ '--lines': String(linesEach(shift.data?.parts)) }}>
       <PageHead
         title="Shift report"
         note={`${live.status.value?.['mta-name'] ?? ''} · ${period} UTC`}
       >
-        <Button disabled={!shift.data} onClick={() => shift.data && exportShift(shift.data)}>
-          Export CSV
-        </Button>
+        {shift.data && (
+          <a
+            class="button"
+            href={apiUrl('/v1/shift-report/csv', { query })}
+            download="shift-report.csv"
+          >
+            Export CSV
+          </a>
+        )}
         <Button kind="primary" disabled={!shift.data} onClick={() => print()}>
           Print
         </Button>
@@ -143,12 +144,13 @@ export function ShiftReport() {
       <Period {...{ from, to, end }} />
       {from >= to && <Notice tone="bad">The shift must end after it begins.</Notice>}
       <Loaded resource={shift}>
-        {({ figures, parts }) => (
+        {({ figures, parts, caveat }) => (
           <>
+            {caveat && <Notice tone="warn">{caveat}</Notice>}
             <dl class="card events-figures">
-              {Object.entries(figures).map(([name, value]) => (
+              {figures.map(({ name, title, value }) => (
                 <div key={name}>
-                  <dt class="dim">{name}</dt>
+                  <dt class="dim">{title}</dt>
                   <dd>{count(value)}</dd>
                 </div>
               ))}
