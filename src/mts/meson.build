@@ -4,6 +4,7 @@ lib_mts = static_library('mts',
    'identifier.c', 'label.c', 'loop.c', 'message_summary.c', 'report.c', 'report_build.c', 'salvage.c', 'submit.c',
    'recipient_outcome.c', 'report_match.c', 'signature.c', 'time.c', 'trace.c'],
   include_directories: src_inc,
+  implicit_include_directories: false, # Our time.h would hide the C library's.
   dependencies: [dep_lib_oraddr])
 dep_lib_mts = declare_dependency(link_with: lib_mts, include_directories: src_inc,
   dependencies: [dep_lib_oraddr])

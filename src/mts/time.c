@@ -1,79 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* UTCTime (rules of section 11). The proleptic Gregorian calendar is computed with years that begin
- * in March, so that the leap day is the last of its year. */
+/* UTCTime (rules of section 11). */
 #include "mts/time.h"
 
 #include "base/cursor.h"
 #include "base/scan.h"
+#include "base/units.h"
 
-#include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 enum {
-    MS_PER_SECOND = 1000,
-    SECONDS_PER_DAY = 86400,
-    DAYS_PER_ERA = 146097,    /* 400 years */
-    DAYS_TO_1970 = 719468,    /* from 0000-03-01 */
+    TM_BASE_YEAR = 1900,
     CENTURY_YEARS_AHEAD = 40, /* R11.5 */
 };
 
-struct civil {
-    int64_t year;
-    unsigned month, day; /* 1.. */
-    unsigned hour, minute, second;
-};
-
-static int64_t floor_div(int64_t a, int64_t b)
+/* Any 64-bit number of milliseconds has a year that fits into struct tm. */
+static struct tm calendar_of(int64_t ms)
 {
-    return a / b - (a % b < 0 ? 1 : 0);
-}
+    const time_t seconds = ms / SECOND_MS - (ms % SECOND_MS < 0 ? 1 : 0);
+    struct tm tm = {0};
 
-static int64_t days_from_civil(int64_t year, unsigned month, unsigned day)
-{
-    int64_t y = month <= 2 ? year - 1 : year;
-    int64_t era = floor_div(y, 400);
-    int64_t year_of_era = y - era * 400;
-    int64_t month_from_march = month > 2 ? month - 3 : month + 9;
-    int64_t day_of_year = (153 * month_from_march + 2) / 5 + day - 1;
-    int64_t day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-
-    return era * DAYS_PER_ERA + day_of_era - DAYS_TO_1970;
-}
-
-static struct civil civil_from_ms(int64_t ms)
-{
-    int64_t seconds = floor_div(ms, MS_PER_SECOND);
-    int64_t days = floor_div(seconds, SECONDS_PER_DAY);
-    int64_t in_day = seconds - days * SECONDS_PER_DAY;
-    int64_t z = days + DAYS_TO_1970;
-    int64_t era = floor_div(z, DAYS_PER_ERA);
-    int64_t doe = z - era * DAYS_PER_ERA;
-    int64_t yoe = (doe - doe / 1460 + doe / 36524 - doe / 146096) / 365;
-    int64_t doy = doe - (365 * yoe + yoe / 4 - yoe / 100);
-    int64_t mp = (5 * doy + 2) / 153;
-    struct civil c = {
-        .day = (unsigned)(doy - (153 * mp + 2) / 5 + 1),
-        .month = (unsigned)(mp < 10 ? mp + 3 : mp - 9),
-        .hour = (unsigned)(in_day / 3600),
-        .minute = (unsigned)(in_day / 60 % 60),
-        .second = (unsigned)(in_day % 60),
-    };
-
-    c.year = yoe + era * 400 + (c.month <= 2 ? 1 : 0);
-    return c;
-}
-
-static unsigned days_in_month(int64_t year, unsigned month)
-{
-    static const uint8_t days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-    bool leap = (year % 4 == 0 && year % 100 != 0) || year % 400 == 0;
-
-    return month == 2 && leap ? 29u : days[month - 1];
+    (void)gmtime_r(&seconds, &tm);
+    return tm;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static unsigned two_digits(struct cursor *c)
+static int two_digits(struct cursor *c)
 {
     unsigned tens = cursor_u8(c);
     unsigned ones = cursor_u8(c);
@@ -82,7 +35,7 @@ static unsigned two_digits(struct cursor *c)
         cursor_fail(c, X4_ESYNTAX);
         return 0;
     }
-    return (tens - '0') * 10 + (ones - '0');
+    return (int)((tens - '0') * 10 + (ones - '0'));
 }
 
 static unsigned peek(const struct cursor *c)
@@ -90,9 +43,9 @@ static unsigned peek(const struct cursor *c)
     return cursor_left(c) ? c->in.p[c->pos] : 0;
 }
 
-static unsigned read_seconds(struct cursor *c)
+static int read_seconds(struct cursor *c)
 {
-    unsigned second = 0;
+    int second = 0;
 
     if (ascii_is_digit((uint8_t)peek(c)))
         second = two_digits(c);
@@ -108,7 +61,7 @@ static unsigned read_seconds(struct cursor *c)
 static int read_zone(struct cursor *c)
 {
     unsigned sign = peek(c);
-    unsigned hours, minutes;
+    int hours, minutes;
 
     if (cursor_left(c) == 0)
         return 0;
@@ -119,31 +72,32 @@ static int read_zone(struct cursor *c)
     minutes = two_digits(c);
     if ((sign != '+' && sign != '-' && sign != ' ') || hours > 23 || minutes > 59)
         cursor_fail(c, X4_ESYNTAX);
-    return (int)(hours * 60 + minutes) * (sign == '-' ? -1 : 1);
+    return (hours * 60 + minutes) * (sign == '-' ? -1 : 1);
 }
 
-/* The year with these last two digits from 59 before to 40 after now (R11.5). */
-static int64_t full_year(unsigned two, int64_t now_ms)
+/* Reads two digits as the year from 59 before to 40 after now (R11.5), or reads four digits. */
+static int read_year(struct cursor *c, bool has_century, int64_t now_ms)
 {
-    int64_t last = civil_from_ms(now_ms).year + CENTURY_YEARS_AHEAD;
-    int64_t year = floor_div(last, 100) * 100 + two;
+    const int last = calendar_of(now_ms).tm_year + TM_BASE_YEAR + CENTURY_YEARS_AHEAD;
+    int year = two_digits(c);
 
-    return year > last ? year - 100 : year;
+    if (!has_century) {
+        year += last / 100 * 100;
+        return year > last ? year - 100 : year;
+    }
+    year = year * 100 + two_digits(c);
+    /* Old programs put "19" before any two digits. Believing that would expire their mail at
+     * once. */
+    if (year <= last - 100 || year >= last + 100)
+        cursor_fail(c, X4_ESYNTAX);
+    return year;
 }
 
-static bool is_valid(const struct civil *c)
+/* timegm() carries a field that is out of range into the next one, as in 30 February. */
+static bool was_normalised(const struct tm *given, const struct tm *result)
 {
-    return c->month >= 1 && c->month <= 12 && c->day >= 1 &&
-           c->day <= days_in_month(c->year, c->month) && c->hour <= 23 && c->minute <= 59 &&
-           c->second <= 59;
-}
-
-/* Old programs put "19" before any two digits. Believing that would expire their mail at once. */
-static bool is_credible(int64_t year, int64_t now_ms)
-{
-    const int64_t last = civil_from_ms(now_ms).year + CENTURY_YEARS_AHEAD;
-
-    return year > last - 100 && year < last + 100;
+    return given->tm_mon != result->tm_mon || given->tm_mday != result->tm_mday ||
+           given->tm_hour != result->tm_hour || given->tm_min != result->tm_min;
 }
 
 bool mts_utctime_has_century(struct slice text)
@@ -154,29 +108,29 @@ bool mts_utctime_has_century(struct slice text)
 int mts_utctime_parse(struct slice text, int64_t now_ms, int64_t *out)
 {
     struct cursor c = cursor_make(text);
-    struct civil t;
+    struct tm given = {0}, result;
+    time_t seconds;
     int offset;
 
     *out = MTS_NO_TIME;
-    t.year = two_digits(&c);
-    t.year = mts_utctime_has_century(text) ? t.year * 100 + two_digits(&c)
-                                           : full_year((unsigned)t.year, now_ms);
-    t.month = two_digits(&c);
-    t.day = two_digits(&c);
-    t.hour = two_digits(&c);
-    t.minute = two_digits(&c);
-    t.second = read_seconds(&c);
+    given.tm_year = read_year(&c, mts_utctime_has_century(text), now_ms) - TM_BASE_YEAR;
+    given.tm_mon = two_digits(&c) - 1;
+    given.tm_mday = two_digits(&c);
+    given.tm_hour = two_digits(&c);
+    given.tm_min = two_digits(&c);
+    given.tm_sec = read_seconds(&c);
     offset = read_zone(&c);
-    if (c.error || cursor_left(&c) != 0 || !is_valid(&t) || !is_credible(t.year, now_ms))
+    result = given;
+    seconds = timegm(&result);
+    if (c.error || cursor_left(&c) != 0 || was_normalised(&given, &result))
         return X4_ESYNTAX;
-    *out = ((days_from_civil(t.year, t.month, t.day) * 24 + t.hour) * 60 + t.minute - offset) * 60;
-    *out = (*out + t.second) * MS_PER_SECOND;
+    *out = (int64_t)seconds * SECOND_MS - (int64_t)offset * MINUTE_MS;
     return X4_OK;
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-static char *put_two(char *to, unsigned v)
+static char *put_two(char *to, int v)
 {
     *to++ = (char)('0' + v / 10 % 10);
     *to++ = (char)('0' + v % 10);
@@ -185,14 +139,14 @@ static char *put_two(char *to, unsigned v)
 
 struct slice mts_utctime_print(int64_t ms, char text[MTS_UTCTIME_LEN + 1])
 {
-    struct civil c = civil_from_ms(ms);
-    char *to = put_two(text, (unsigned)(c.year % 100));
+    const struct tm tm = calendar_of(ms);
+    char *to = put_two(text, (tm.tm_year % 100 + 100) % 100);
 
-    to = put_two(to, c.month);
-    to = put_two(to, c.day);
-    to = put_two(to, c.hour);
-    to = put_two(to, c.minute);
-    to = put_two(to, c.second);
+    to = put_two(to, tm.tm_mon + 1);
+    to = put_two(to, tm.tm_mday);
+    to = put_two(to, tm.tm_hour);
+    to = put_two(to, tm.tm_min);
+    to = put_two(to, tm.tm_sec);
     *to++ = 'Z';
     *to = '\0';
     return slice_make(text, MTS_UTCTIME_LEN);
@@ -200,10 +154,10 @@ struct slice mts_utctime_print(int64_t ms, char text[MTS_UTCTIME_LEN + 1])
 
 void mts_time_print_iso(int64_t ms, char text[24])
 {
-    struct civil c = civil_from_ms(ms);
+    const struct tm tm = calendar_of(ms);
 
-    (void)snprintf(text, 24, "%04u-%02u-%02u %02u:%02u:%02uZ", (unsigned)(c.year % 10000) & 0x3fff,
-                   c.month & 15, c.day & 31, c.hour & 31, c.minute & 63, c.second & 63);
+    if (!strftime(text, 24, "%F %TZ", &tm))
+        *text = '\0';
 }
 
 void mts_utctime_explain(struct slice text, int64_t now_ms, struct buf *out)
