@@ -107,20 +107,14 @@ static json_t *describe(const struct observer *o)
     return state;
 }
 
-/* Release 0.2.0 of x400d would log each post as a denied request. So the observer first asks for a
- * route that came with the right to post, and does so again whenever x400d may have been
- * replaced. */
+/* A batch is taken only when x400d answers, because events are limited while they are buffered. */
 static bool find_audience(struct observer *o)
 {
-    const unsigned status = call_api(o, "/v1/gateways", NULL);
-    enum mta_availability availability = MTA_UNREACHABLE;
+    const bool answers = call_api(o, "/v1/gateways", NULL) == HTTP_OK;
 
-    if (status == HTTP_OK)
-        availability = MTA_AVAILABLE;
-    else if (status == HTTP_NOT_FOUND)
-        availability = MTA_TOO_OLD;
-    observations_set_availability(o->gateway->observations, availability);
-    return status == HTTP_OK;
+    observations_set_availability(o->gateway->observations,
+                                  answers ? MTA_AVAILABLE : MTA_UNREACHABLE);
+    return answers;
 }
 
 static unsigned post(struct observer *o)

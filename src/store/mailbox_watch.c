@@ -12,8 +12,6 @@ enum {
     /* A transaction that changes more mailboxes than this, such as a directory import, notifies all
      * watchers instead. Individual notifications would displace those about queues. */
     ANNOUNCEMENTS_MAX = 2048,
-    SILENT_SCHEMA = 1, /* the schema version of release 0.2, which sends no mailbox notifications */
-    POLLS_BESIDE_SILENT = 2000 / STORE_POLL_MS,
 };
 
 struct announcement {
@@ -135,7 +133,7 @@ static void notified(void *ctx, const struct store_notification *notification, s
 static void polled(void *ctx, const struct store_poll *poll)
 {
     struct watches *all = ctx;
-    bool has_silent_node = false, may_have_missed;
+    bool may_have_missed;
     int64_t highest_epoch = 0;
     size_t living = 0;
 
@@ -144,11 +142,8 @@ static void polled(void *ctx, const struct store_poll *poll)
     for (size_t i = 0; i < poll->node_count; i++) {
         highest_epoch = poll->nodes[i].epoch;
         living += !poll->nodes[i].dead;
-        has_silent_node |= !poll->nodes[i].dead && poll->nodes[i].speaks == SILENT_SCHEMA;
     }
-    all->polls++;
-    may_have_missed = living < all->living || highest_epoch > all->highest_epoch ||
-                      (has_silent_node && all->polls % POLLS_BESIDE_SILENT == 0);
+    may_have_missed = living < all->living || highest_epoch > all->highest_epoch;
     all->living = living;
     all->highest_epoch = highest_epoch;
     if (may_have_missed)

@@ -44,7 +44,6 @@ struct watches {
     struct list buckets[WATCH_BUCKETS]; /* struct store_watch */
     struct list of_all_mailboxes;
     struct store_listener listener;
-    unsigned polls;
     size_t living; /* number of live nodes at the last poll */
     int64_t highest_epoch;
 };

@@ -61,7 +61,7 @@ def test_a_killed_gateway_is_found_and_a_silent_one_can_be_excused(office):
     wait_for(lambda: stopped_by(office) == ['gateway-stopped'], 'it needs attention')
     assert not office.mta.queue()
 
-    # Without the control socket it tells nothing, like a gateway of release 0.2.0.
+    # Without the control socket it tells nothing, like a gateway on another host.
     office.gateway.configure({'control': None, 'directory': str(office.mta.seed)})
     office.gateway.start()
     assert until(office, 'blocked', 'tested')['silent']

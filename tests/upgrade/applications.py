@@ -41,8 +41,8 @@ def inherit_mail(mta):
     """Moving mail into a mailbox makes its earlier cursors invalid."""
     mta.send(mta.place.user('ann'), [mta.place.user('former')], 'inherited')
     mta.ctl('leave', 'former', '--keep-mail')
-    [remains] = mta.ctl('remains', 'list')
-    mta.ctl('remains', 'give', remains['id'], MAILBOX)
+    [remains] = mta.ctl('orphans', 'list')
+    mta.ctl('orphans', 'give', remains['id'], MAILBOX)
 
 
 def fill(mta):

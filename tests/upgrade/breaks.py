@@ -49,6 +49,9 @@ BREAKS = {
         (part, r'/status .*\.status: (relayed|expanded|failed) is gone') for part in ('api', 'mail-api')],
     'Tracking has five outcomes': [
         ('filters', 'outcome/words: on-its-way is gone'), ('api', r'/v1/track.*\.outcome: [a-z-]+ is gone')],
+    'Undocumented names and values of old releases are gone': [
+        ('commands', '^/commands/remains .* is gone'),
+        ('console', 'application/json; charset=utf-8 instead of')],
     'A store that has been copied is refused': [],
 }
 

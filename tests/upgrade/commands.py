@@ -20,12 +20,9 @@ PROGRAMS = {path.name: path for path in (X400D, X400CTL, X400DUMP, X400LOAD, X40
                                          X400DROP, AftnGateway.program, X400SWIM)}
 CARL = Place('paris', port=1, country='FR').user('carl')
 # The first shows a screen, three write octets, and the last needs a damaged store.
-UNTOURED = ('top', 'mailbox export', 'remains export', 'queue export', 'archive delete')
+UNTOURED = ('top', 'mailbox export', 'orphans export', 'queue export', 'archive delete')
 # These speak snmpd's protocol, need an LDAP server, and need an alert that takes minutes to appear.
 UNTOURED += ('snmp', 'sync', 'dismiss')
-# The help does not list the former names. The tours use them, as scripts for a release do.
-FORMER_NAMES = {f'orphans {verb}': f'remains {verb}' for verb in ('list', 'export', 'give', 'delete')}
-UNTOURED += tuple(FORMER_NAMES)
 # Of the commands of x400drop only "find" has --json, and drop_history.py records its output.
 UNTOURED += tuple(f'x400drop {verb}' for verb in 'find resend withdraw status password setup'.split())
 
@@ -61,8 +58,7 @@ def drop_commands():
 
 
 def usage():
-    names = [*command_names(X400CTL), *FORMER_NAMES.values()]
-    commands = {name: options(X400CTL, *name.split()) for name in names}
+    commands = {name: options(X400CTL, *name.split()) for name in command_names(X400CTL)}
     commands |= {f'x400ua {name}': options(X400UA, name) for name in command_names(X400UA)}
     commands |= drop_commands()
     return {'options': {name: options(program) for name, program in PROGRAMS.items()}, 'commands': commands}

@@ -44,10 +44,10 @@ def people(tour):
     for name in 'Dan Brown', 'Eva Green':
         mta.send('ann', [name])
         tour.ctl('leave', name, '--keep-mail')
-    first, second = tour.ctl('remains list')
-    tour.ctl('remains list', first['id'])
-    tour.ctl('remains give', first['id'], 'Cy Jones')
-    tour.ctl('remains delete', second['id'])
+    first, second = tour.ctl('orphans list')
+    tour.ctl('orphans list', first['id'])
+    tour.ctl('orphans give', first['id'], 'Cy Jones')
+    tour.ctl('orphans delete', second['id'])
     tour.ctl('erase', 'Eva Green')
     tour.ctl('archive prune', '--before', '2020-01-01')
 

@@ -69,7 +69,7 @@ def come_and_go(mta):
     mta.ctl('leave', 'gus', '--keep-mail')
     mta.ctl('add', 'mailbox', 'gus', '--address', mta.place.user('gus'))
     mta.ctl('add', 'contact', 'Luc', '/S=Dupont/PRMD=PARIS/ADMD= /C=FR/')
-    return {'left': left, 'remains': mta.ctl('remains', 'list')}
+    return {'left': left, 'remains': mta.ctl('orphans', 'list')}
 
 
 def fill(mta):

@@ -294,18 +294,12 @@ static int rank_of(const json_t *alert)
     return rank;
 }
 
-/* Nodes of older releases send no severity, so it is derived from the other members. */
+/* Returns -1 for an alert without a severity, such as a resolved one. */
 static int severity_of(const json_t *alert)
 {
-    const char *severity = x4_json_text(alert, "severity");
-
     if (x4_json_text_is(alert, "id", "more") || x4_json_text_is(alert, "level", "solved"))
         return -1;
-    if (severity)
-        return words_index("notice|warning|critical", severity);
-    if (x4_json_text_is(alert, "level", "stopped"))
-        return ALERT_CRITICAL;
-    return json_object_get(alert, "event") ? ALERT_NOTICE : ALERT_WARNING;
+    return words_index("notice|warning|critical", x4_json_text_or(alert, "severity", ""));
 }
 
 static int worst_first(const void *x, const void *y)

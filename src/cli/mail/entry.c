@@ -245,11 +245,7 @@ void show_entry(const json_t *entry, struct slice beginning, bool envelope)
     if (entry_is_report(entry))
         printf("\n");
     JSON_FOR(result, json_object_get(entry, "results")) {
-        /* An MTA of release 0.2.0 does not send the cause of a non-delivery. */
-        const bool can_explain =
-            x4_json_flag(result, "delivered") || json_object_get(result, "cause");
-
-        if (output_is_for_people() && can_explain)
+        if (output_is_for_people())
             explain_result(result);
         else
             show_result(result);

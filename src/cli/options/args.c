@@ -150,17 +150,6 @@ static bool take_option(struct args *args, int argc, char **argv, int *i)
     return true;
 }
 
-static void take_word(struct args *args, char *word)
-{
-    const bool is_command =
-        args->word_count == 0 || (args->word_count == 1 && strcmp(args->word[0], "help") == 0);
-
-    for (const struct synonym *s = args->program->synonyms; is_command && s && s->former; s++)
-        if (strcmp(word, s->former) == 0)
-            word = s->present;
-    args->word[args->word_count++] = word;
-}
-
 static bool take_all(struct args *args, int argc, char **argv)
 {
     bool options = true;
@@ -175,7 +164,7 @@ static bool take_all(struct args *args, int argc, char **argv)
             complain(0, "too many arguments");
             return false;
         } else {
-            take_word(args, argv[i]);
+            args->word[args->word_count++] = argv[i];
         }
     }
     return true;

@@ -17,11 +17,6 @@ struct option_spec {
 
 struct command;
 
-/* A command name from an earlier release. It is still accepted, but is not shown in the help. */
-struct synonym {
-    char *former, *present;
-};
-
 /* A command that does not exist but that users are likely to try, with its correction. */
 struct guess {
     const char *verbs; /* "delete|remove" */
@@ -38,8 +33,7 @@ struct program {
     const struct option_spec *global_options; /* terminated by an entry without a name */
     const char *const *headings;              /* help heading of each group; NULL-terminated */
     const char *examples;                     /* lines for the help */
-    const struct synonym *synonyms;           /* optional; terminated by an empty entry */
-    const struct guess *guesses;              /* likewise; the first match applies */
+    const struct guess *guesses;              /* optional; ends with an empty entry */
     const char *everyday;                     /* optional; lines to show if no command is given */
 };
 

@@ -110,13 +110,9 @@ static bool check_limit(const char *what, const char *value)
     return false;
 }
 
-/* Numbers and object identifiers are checked on submission. Scripts rely on the exit code of that
- * check. */
 static bool check_content_type(const char *what, const char *value)
 {
-    const bool is_numeric = *value && !value[strspn(value, "0123456789.")];
-
-    if (is_numeric || mts_content_type_is_valid(value))
+    if (mts_content_type_is_valid(value))
         return true;
     complain(0, "%s: invalid content type '%s': expected " MTS_CONTENT_TYPE_FORMS, what, value);
     return false;

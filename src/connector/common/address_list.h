@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The list of IP addresses that each node of a cluster publishes in its row of the store. It is
  * text, in which each entry is followed by a space. An entry's prefix says what the node means by
- * it. Releases up to 0.5.0 know only the entries without a prefix, and ignore the others. */
+ * it. */
 #pragma once
 
 #include "base/buf.h"

@@ -13,8 +13,7 @@
 
 enum { KEYS_MAX = 64 * 1024 };
 
-/* Release 0.2.0 passes over a note without the member "address", and so never blocks an MTA for
- * what users have done. */
+/* The member's name says who is blocked, because an MTA must not be blocked for what users did. */
 static const char *const address_members[GUARD_CALLERS] = {"address", "users-address"};
 
 /* If there are too many keys, the oldest is forgotten, and its note is left to expire. */

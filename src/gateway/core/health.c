@@ -39,7 +39,7 @@ struct record {
 
 struct gateway_health {
     pthread_mutex_t lock; /* Nothing that may wait is done while it is held. */
-    atomic_bool has_changed, has_refused_bind, mta_heeds_probation;
+    atomic_bool has_changed, has_refused_bind, has_heard_mta;
     bool is_mta_down, has_answer;
     struct record checks[GATEWAY_CHECKS], mail[MAIL_RECORDS];
     int64_t due_at[GATEWAY_CHECKS];
@@ -284,7 +284,7 @@ static void list_record(json_t *faults, const struct record *r)
         list_fault(faults, gateway_fault(r->cause, r->flow.why, r->flow.failing_since_ms));
 }
 
-/* Returns the API type Flow. x400d up to release 0.5 reads it instead of the faults. */
+/* Returns the API type Flow. */
 static json_t *describe_flow(struct gateway_health *h, const json_t *faults,
                              enum fault_direction direction)
 {
@@ -372,13 +372,10 @@ static void resume_faults(struct gateway_health *h, const json_t *answer)
         const enum fault_direction direction =
             strcmp(name, "in") == 0 ? FAULT_INBOUND : FAULT_OUTBOUND;
         const struct flow flow = flow_from_json(json);
-        const bool is_from_old_mta = !json_object_get(answer, "faults");
         const int64_t succeeded_ms = h->flows[direction].succeeded_ms;
 
         if (!flow.failures)
             continue;
-        if (is_from_old_mta && !succeeded_ms && x4_json_flag(json, "awaits-mail"))
-            fail(h, &h->mail[direction], unexplained_cause(direction), flow.why, true);
         h->flows[direction] = flow;
         if (succeeded_ms)
             flow_succeeded(&h->flows[direction], succeeded_ms);
@@ -390,7 +387,7 @@ static void resume_faults(struct gateway_health *h, const json_t *answer)
 
 void health_apply_answer(struct gateway_health *h, const json_t *answer)
 {
-    h->mta_heeds_probation = x4_json_flag(answer, "heeds-probation");
+    h->has_heard_mta = true;
     pthread_mutex_lock(&h->lock);
     if (!h->has_answer)
         resume_faults(h, answer);
@@ -409,7 +406,7 @@ void health_apply_answer(struct gateway_health *h, const json_t *answer)
 
 bool health_steers_routing(const struct gateway *g)
 {
-    return g->health && g->health->mta_heeds_probation;
+    return g->health && g->health->has_heard_mta;
 }
 
 bool health_is_check_due(struct gateway_health *h, enum gateway_check check)
@@ -435,7 +432,7 @@ void health_set_mta_down(struct gateway_health *h, bool is_down)
     pthread_mutex_lock(&h->lock);
     h->is_mta_down = is_down;
     if (is_down) {
-        h->mta_heeds_probation = false;
+        h->has_heard_mta = false;
         clear_if_recent(h, &h->checks[CHECK_MTA]);
         clear_if_recent(h, &h->mail[FAULT_INBOUND]);
     }

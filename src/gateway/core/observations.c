@@ -91,15 +91,9 @@ static void on_event(void *ctx, const struct event_record *record)
     pthread_mutex_lock(&o->lock);
     if (t.count != UNCOUNTED)
         o->counts[t.count]++;
-    if (t.telling == TOLD ? o->availability != MTA_TOO_OLD
-                          : t.telling == TOLD_UNLESS_AWAY && o->availability == MTA_AVAILABLE)
+    if (t.telling == TOLD || (t.telling == TOLD_UNLESS_AWAY && o->availability == MTA_AVAILABLE))
         keep_event(o, record);
     pthread_mutex_unlock(&o->lock);
-}
-
-bool observations_are_wanted(const struct gateway *g)
-{
-    return g->observations && g->observations->availability != MTA_TOO_OLD;
 }
 
 static size_t weight_of(const json_t *reply)
@@ -114,7 +108,7 @@ void observe_reply(const struct gateway *g, struct observed_reply reply)
     struct observations *o = g->observations;
     json_t *json;
 
-    if (!observations_are_wanted(g) || !reply.mts_id.len) {
+    if (!o || !reply.mts_id.len) {
         json_decref(reply.recipients);
         return;
     }
@@ -191,12 +185,8 @@ void observations_set_availability(struct observations *o, enum mta_availability
         const bool is_caused_by_outage =
             availability == MTA_UNREACHABLE && treatment_of(number).telling == TOLD_UNLESS_AWAY;
 
-        if (availability == MTA_TOO_OLD || is_caused_by_outage)
+        if (is_caused_by_outage)
             remove_event(o, i);
-    }
-    if (availability == MTA_TOO_OLD) {
-        json_array_clear(o->replies);
-        o->reply_weight = 0;
     }
     o->availability = availability;
     pthread_mutex_unlock(&o->lock);

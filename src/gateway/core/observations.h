@@ -25,9 +25,6 @@ struct observed_reply {
     /* O/R addresses in OR_TEXT_B format, or NULL; observe_reply() takes ownership */
     json_t *recipients;
 };
-/* Returns true if replies are currently reported to x400d. Otherwise the caller need not build
- * them. */
-bool observations_are_wanted(const struct gateway *g);
 void observe_reply(const struct gateway *g, struct observed_reply reply);
 
 /* ---- for the observer ------------------------------------------------------------------------ */
@@ -43,9 +40,8 @@ enum mta_availability {
     MTA_AVAILABLE,
     /* x400d is down. Everything is buffered, except events that only report this outage. */
     MTA_UNREACHABLE,
-    MTA_TOO_OLD, /* This release of x400d does not accept observations, so they are discarded. */
 };
 /* Any thread that gets no response from x400d sets MTA_UNREACHABLE before it logs the failure. Only
- * the observer thread sets the other values. */
+ * the observer thread sets MTA_AVAILABLE. */
 void observations_set_availability(struct observations *o, enum mta_availability availability);
 bool observations_mta_is_available(const struct observations *o);

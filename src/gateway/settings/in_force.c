@@ -171,7 +171,7 @@ static void renew(const struct gateway *g, bool reload)
     bool changed = false;
     int error = g->api ? poll_for_change(g, &changed, &why) : X4_OK;
 
-    if (error == X4_ENET && observations_are_wanted(g))
+    if (error == X4_ENET && g->observations)
         observations_set_availability(g->observations, MTA_UNREACHABLE);
     if (!error && !changed && !reload)
         return;

@@ -110,8 +110,6 @@ const struct rule policy_rules[] = {
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"gateway-silent", EACH_GATEWAY_FAULT, gateway_is_silent,
         ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
-    {"gateway-outdated", EACH_GATEWAY, gateway_is_outdated,
-        ALERT_WARNING,  AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_LOOK},
     {"swim-address-kinds", EACH_GATEWAY, swim_lacks_address_kinds,
         ALERT_NOTICE,   AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_SOON},
     {"swim-standby", EACH_GATEWAY, swim_uses_standby,

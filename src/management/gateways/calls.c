@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests a gateway by connecting through its connector, as "x400ctl ping" does. Missing status
- * reports do not prove that a gateway has stopped: a gateway of release 0.2.0 or on another host
+ * reports do not prove that a gateway has stopped: a gateway on another host
  * never reports, and in a cluster its node may be down. A gateway that does report is tested only
  * if there are signs that the connector cannot reach it. */
 #include "management/gateways/known.h"

@@ -13,50 +13,6 @@ static void add(json_t *faults, enum fault_cause cause, const char *text, int64_
         gateway_faults_add(faults, gateway_fault(cause, text, since_ms));
 }
 
-/* ---- gateways up to release 0.5, which report no causes -------------------------------------- */
-
-static enum fault_cause cause_of_flow(const json_t *flow, bool is_inbound)
-{
-    if (x4_json_flag(flow, "link-fault"))
-        return FAULT_BROKER;
-    if (x4_json_flag(flow, "awaits-mail"))
-        return is_inbound ? FAULT_INBOUND_FAILS : FAULT_MAIL_REJECTED;
-    if (!is_inbound)
-        return FAULT_BUSY;
-    /* The wording of a released program cannot change. */
-    return strstr(x4_json_text_or(flow, "why", ""), "TLS failed") ? FAULT_MTA_CREDENTIALS
-                                                                  : FAULT_OTHER;
-}
-
-static enum fault_cause other_side_cause(const struct known_gateway *k, const json_t *other_side)
-{
-    switch (k->class_id) {
-    case CONF_GATEWAY: return FAULT_MAIL_SERVER_DOWN;
-    case CONF_AFTN_GATEWAY: return FAULT_CIRCUIT;
-    default: return cause_of_flow(other_side, false);
-    }
-}
-
-json_t *gateway_reported_faults(const struct known_gateway *k, const json_t *told, int64_t now_ms)
-{
-    const json_t *other_side = json_object_get(told, "other-side");
-    const char *problem = x4_json_text(other_side, "problem");
-    json_t *faults = json_object_get(told, "faults");
-
-    if (faults)
-        return json_incref(faults);
-    faults = json_array();
-    add(faults, other_side_cause(k, other_side), problem, x4_json_int(other_side, "since-ms"));
-    JSON_FOR_MEMBER(direction, given, json_object_get(told, "flows")) {
-        const struct flow flow = flow_from_json(given);
-        const bool is_inbound = strcmp(direction, "in") == 0;
-
-        if (flow.failing_since_ms > 0 && flow_keeps_failing(&flow, now_ms))
-            add(faults, cause_of_flow(given, is_inbound), flow.why, flow.failing_since_ms);
-    }
-    return faults;
-}
-
 /* ---- faults that only x400d can see ---------------------------------------------------------- */
 
 /* A gateway with a certificate for P1 requires TLS, and one without refuses it. Returns why that
@@ -160,7 +116,7 @@ json_t *gateway_faults(const struct control *c, const struct known_gateway *k)
     const char *why = x4_json_text(k->best, "why");
     const int64_t since_ms = x4_json_int(k->best, "since-ms");
     const bool is_tested = x4_json_text_is(k->best, "source", "tested");
-    json_t *reported = gateway_reported_faults(k, told, mta_wall(c->p.mta));
+    const json_t *reported = json_object_get(told, "faults");
     json_t *faults = json_array();
 
     if (x4_json_text_is(k->best, "state", "stopped"))
@@ -177,6 +133,5 @@ json_t *gateway_faults(const struct control *c, const struct known_gateway *k)
     if (connector && holds_old_mail(c, connector, told))
         add(faults, FAULT_OLD_MAIL,
             "a message in its journal has been awaiting collection for longer than late-urgent", 0);
-    json_decref(reported);
     return faults;
 }

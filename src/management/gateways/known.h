@@ -113,9 +113,8 @@ void gateway_save_report(struct gateways *all, const struct known_gateway *k);
 
 /* ---- faults.c -------------------------------------------------------------------------------- */
 
-/* These return a new reference to a list of ServiceFault. `told` is an ObservedGateway, or NULL. */
+/* Returns a new reference to a list of ServiceFault. */
 json_t *gateway_faults(const struct control *c, const struct known_gateway *k);
-json_t *gateway_reported_faults(const struct known_gateway *k, const json_t *told, int64_t now_ms);
 /* Returns true if the connector uses a loopback address although the cluster has other hosts. */
 bool gateway_is_hidden_from_nodes(const struct control *c, const struct conf_object *connector);
 

@@ -277,14 +277,6 @@ bool gateways_is_confirming(struct control *c, const char *mts_id)
     return false;
 }
 
-/* A gateway of release 0.5 returns all cases, to which a client might then apply an action. */
-static bool has_ignored_filter(const struct waiter *w, const json_t *body)
-{
-    return x4_json_text_is(w->request, "what", "cases") &&
-           *x4_json_text_or(json_object_get(w->request, "params"), "filter", "") &&
-           !x4_json_flag(body, "filtered");
-}
-
 /* Adds hints to an empty page of the journal or of the cases, as other searches do. */
 static void explain_if_empty(struct waiter *w, json_t *body)
 {
@@ -312,11 +304,7 @@ static void pass_answer(struct waiter *w, const json_t *answer)
     const char *why = x4_json_text_or(answer, "message", "");
     json_t *body = json_object_get(answer, "body");
 
-    if (body && has_ignored_filter(w, body)) {
-        task_refuse(w, X4_ESTATE,
-                    "filter: the gateway %s cannot filter cases; upgrade and restart it",
-                    conf_dn_leaf(w->dn));
-    } else if (json_is_object(body)) {
+    if (json_is_object(body)) {
         explain_if_empty(w, body);
         log_done(w, body);
         log_reading(w, body);

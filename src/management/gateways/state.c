@@ -393,13 +393,11 @@ static struct known_gateway *find_reporting_gateway(struct gateways *all, const 
 /* A restarted gateway has not detected its faults yet, so the previous faults remain until it has
  * repeated its checks. A fault keeps its start time even if its cause changes, so that its grace
  * period ends. */
-static void continue_faults(const struct known_gateway *k, json_t *reported, const json_t *last,
-                            bool is_starting, int64_t now_ms)
+static void continue_faults(json_t *reported, const json_t *last, bool is_starting, int64_t now_ms)
 {
-    json_t *previous = gateway_reported_faults(k, last, now_ms);
-    json_t *faults = gateway_reported_faults(k, reported, now_ms);
+    json_t *faults = json_object_get(reported, "faults");
 
-    JSON_FOR(old, previous) {
+    JSON_FOR(old, json_object_get(last, "faults")) {
         if (is_starting) {
             gateway_faults_add(faults, service_fault_from_json(old));
             json_object_set(reported, "flows", json_object_get(last, "flows"));
@@ -410,8 +408,6 @@ static void continue_faults(const struct known_gateway *k, json_t *reported, con
                 json_object_set(fault, "since-ms", json_object_get(old, "since-ms"));
         }
     }
-    json_object_set_new(reported, "faults", faults);
-    json_decref(previous);
 }
 
 static json_t *observation_from_report(json_t *reported)
@@ -444,7 +440,7 @@ static void accept_report(struct gateways *all, struct known_gateway *k, json_t 
 
     json_object_set(reported, "channel",
                     k->channel ? k->channel : json_object_get(last, "channel"));
-    continue_faults(k, reported, last, is_starting, mta_wall(all->task.c->p.mta));
+    continue_faults(reported, last, is_starting, mta_wall(all->task.c->p.mta));
     gateway_set_observation(all, k, observation_from_report(reported));
     gateway_save_report(all, k);
     steer_routing(all);
@@ -500,6 +496,7 @@ void gateway_receive_report(struct gateways *all, const json_t *body, struct adm
         const json_t *dismissal = json_object_get(all->heard[HEARD_DISMISSALS], k->dn);
 
         accept_report(all, k, reported, body);
+        /* Needed beside 0.8, whose gateways steer routing only with "heeds-probation". */
         admin_reply_json(reply, json_pack("{s:i, s:b, s:O*, s:O*, s:O*, s:O*}", "valid-s",
                                           SILENCE_MS / SECOND_MS, "heeds-probation", true, "faults",
                                           json_object_get(reported, "faults"), "flows",

@@ -31,7 +31,7 @@ enum {
     AGENT_OBSERVATION_MAX = 256 * KIB,
 };
 
-/* Nodes of release 0.3.0 also read and write the first two topics. */
+/* These names are stored. */
 static const char *const topics[HEARD_KINDS] = {
     [HEARD_FAULTS] = "gateway-trouble",       [HEARD_AGENTS] = "drop-folders",
     [HEARD_GATEWAYS] = "gateway-observation", [HEARD_DISMISSALS] = "gateway-dismissal",

@@ -80,10 +80,10 @@ static json_t *commonest_json(const json_t *counts)
 static json_t *notes_json(const json_t *request)
 {
     const long long unexamined = x4_json_int(request, "unexamined");
-    const char *reason = x4_json_text_is(request, "list", "queue")
-                             ? " A large selection is only sampled, and unreadable items and "
-                               "those on a node of an older release are not counted."
-                             : "";
+    const char *reason =
+        x4_json_text_is(request, "list", "queue")
+            ? " A large selection is only sampled, and unreadable items are not counted."
+            : "";
     json_t *notes = json_array();
 
     if (unexamined > 0)

@@ -53,9 +53,6 @@ static const char everyday[] =
     "  show [NAME]          List the configuration objects, or show one\n"
     "  set NAME ATTR=VALUE  Change a setting\n";
 
-static char remains[] = "remains", orphans[] = "orphans"; /* not const, like the words of argv */
-static const struct synonym synonyms[] = {{remains, orphans}, {NULL, NULL}};
-
 #define CLASSES      "rule|connector|mailbox|list|contact|alias|gateway|stack|account"
 #define DELETE       "delete|del|remove|rm"
 #define LIST         "list|ls|get|show"
@@ -100,8 +97,8 @@ static const struct guess guesses[] = {
     {NULL},
 };
 
-static const struct program x400ctl = {commands, global_options, headings, examples,
-                                       synonyms, guesses,        everyday};
+static const struct program x400ctl = {commands, global_options, headings,
+                                       examples, guesses,        everyday};
 
 /* A site without tables is asked only once, and a long list is not held up for ever. */
 static const char *ask_user_letters(void *ctl, const char *address)

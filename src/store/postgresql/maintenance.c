@@ -15,10 +15,8 @@
 
 enum {
     ROUND_MS = 2000,
-    FAILURES_TOLD = 5,   /* failures in a row are reported; any outage or lock causes a few */
-    DOOMED_PORTION = 32, /* chunks */
-    SUMS_PORTION = 2000,
-    SUMS_SWEEP_MS = 60 * 60 * 1000,
+    FAILURES_TOLD = 5,    /* failures in a row are reported; any outage or lock causes a few */
+    DOOMED_PORTION = 32,  /* chunks */
     MEASURING_SHARE = 50, /* measuring free space takes at most 1/50 of the time */
 };
 
@@ -111,37 +109,6 @@ static int remove_doomed(struct engine_pg *e, struct pg_lookback *lookback, int6
     return rc;
 }
 
-/* Goes through the sums of all objects, a portion in each round. */
-struct sums_sweep {
-    int64_t after; /* the last id that it has seen, in the order of their names; 0: none */
-    int64_t next_ms;
-};
-
-/* A node of release 0.2 leaves the checksums behind when it deletes an object, so they are removed
- * here. Notes whose names are not valid ids are skipped, because an error would stop the
- * maintenance. */
-static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
-{
-    /* clang-format off */
-    static const struct pg_statement remove = {"ii",
-        "WITH n AS (SELECT name, encode(name, 'escape') AS id FROM notes WHERE topic = " PG_SUMS_TOPIC
-        "  AND name > " PG_SUMS_NAME("$1") " ORDER BY name LIMIT $2),"
-        " o AS MATERIALIZED (SELECT name, id::BIGINT AS id FROM n WHERE id ~ '^[1-8][0-9]{0,18}$|^9[0-9]{0,17}$'),"
-        " d AS " PG_DELETE_SUMS(" FROM o WHERE NOT EXISTS (SELECT FROM objects WHERE id = o.id OFFSET 0)")
-        " SELECT id FROM o WHERE (SELECT COUNT(*) FROM n) = $2 ORDER BY name DESC LIMIT 1"};
-    /* clang-format on */
-    int64_t last;
-    int rc;
-
-    if (clock_ms() < sweep->next_ms)
-        return X4_OK;
-    rc =
-        pg_run_int(&e->maintenance.conn, &remove, PG_VALUES({sweep->after}, {SUMS_PORTION}), &last);
-    if (!rc)
-        *sweep = (struct sums_sweep){last, last ? 0 : clock_ms() + SUMS_SWEEP_MS};
-    return rc;
-}
-
 /* Autovacuum comes once a minute, by when a queue has turned over many times, so we vacuum
  * ourselves. The dead rows of long values (TOAST) count too. Truncating locks a table, so it is
  * done only when space is short. We do not vacuum while the oldest snapshot is the same as at the
@@ -196,7 +163,6 @@ static int open_connection(struct engine_pg *e)
 /* What a round leaves for the next. */
 struct progress {
     struct pg_lookback doomed;
-    struct sums_sweep sweep;
     int64_t vacuum_horizon;
 };
 
@@ -206,8 +172,6 @@ static int run_round(struct engine_pg *e, struct progress *progress, int64_t *mo
 
     if (!rc)
         rc = pg_repair_sequences(&e->maintenance.conn, NULL);
-    if (!rc)
-        rc = sweep_sums(e, &progress->sweep);
     if (!rc)
         rc = vacuum(e, &progress->vacuum_horizon);
     if (!rc)

@@ -3,12 +3,9 @@
 import concurrent.futures
 import contextlib
 import fcntl
-import http.server
 import shutil
-import socketserver
 import sqlite3
 import subprocess
-import threading
 
 import pytest
 
@@ -146,23 +143,3 @@ def test_no_index_hides_what_a_restore_has_withheld(circuit, tmp_path):
     x.gateway.start()
     assert '511' in [entry['entry'] for entry in x.journal('action:withheld')]
     assert len(x.journal('action:withheld text:MAYDAY')) == 1
-
-
-def test_a_backup_is_silent_about_routes_that_release_0_2_lacks(tmp_path):
-    class OnlyBackup(http.server.BaseHTTPRequestHandler):
-        def do_GET(self):
-            is_known = self.path == '/v1/backup'
-            body = b'the store' if is_known else b'{"error": "not-found", "message": "no such path"}'
-            self.send_response_only(200 if is_known else 404)
-            self.send_header('Content-Type', 'application/x-tar' if is_known else 'application/json')
-            self.send_header('Content-Length', str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-        do_POST = do_GET
-
-    with socketserver.UnixStreamServer(str(tmp_path / 'control'), OnlyBackup) as old:
-        threading.Thread(target=old.serve_forever, args=[0.01], daemon=True).start()
-        done = subprocess.run([X400CTL, '--socket', old.server_address, 'backup', tmp_path / 'copy'],
-                              capture_output=True, text=True, timeout=60, check=False)
-        old.shutdown()
-    assert (done.returncode, done.stderr, (tmp_path / 'copy').read_text()) == (0, '', 'the store')

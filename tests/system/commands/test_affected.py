@@ -193,10 +193,10 @@ def test_an_unreadable_item_is_not_taken_for_a_report(office):
     assert '1 item are not included' in note and 'unreadable' in note
 
 
-def test_items_of_an_older_node_and_wrong_requests(mta):
+def test_unexamined_items_and_wrong_requests(mta):
     api = Api(mta)
     [note] = api.post('/v1/affected', {'list': 'queue', 'unexamined': 7})['notes']
-    assert '7 items' in note and 'older release' in note
+    assert '7 items' in note and 'only sampled' in note
     for body in ({}, {'list': 'queue', 'from': []}, {'list': 'queue', 'to': {'a': -1}}):
         assert api.ask('POST', '/v1/affected', body).status == 400
 

@@ -52,9 +52,6 @@ def tour(mta):
     assert subjects(mta, 'bob') == ['one', 'two']
     [left] = mta.ctl('orphans', 'list')
     assert left['id'] in mta.run('orphans', 'list')[1]
-    assert mta.ctl('remains', 'list') == [left] and 'remains' not in mta.run('help', 'all')[1]
-    assert mta.run('help', 'remains') == mta.run('help', 'orphans')
-    assert 'remains' in mta.run('show', 'remains')[2], 'an argument is no command'
     mta.ctl('set', 'bob', 'retention=7')
     status, _, said = mta.run('orphans', 'give', left['id'], 'bob')
     assert status != 0 and 'has a retention' in said

@@ -143,26 +143,13 @@ def test_stopping_a_gateway_does_not_make_it_reachable(crossing):
     wait_faults(x.mta, {})
 
 
-def test_reports_of_older_and_newer_gateways(crossing):
+def test_an_unknown_cause_of_a_newer_gateway_is_a_fault(crossing):
     def report(members):
         assert Api(x.mta).ask('POST', '/v1/observations', observations(x, 1, **members)).status == 200
         return faults(x.mta)
 
     x = crossing()
     x.gateway.stop()
-    failing = {'succeeded-ms': 0, 'failed-ms': 2, 'failures': 3, 'failing-since-ms': 1, 'why': 'any text'}
-    working = failing | {'failures': 0}
-    down = {'other-side': {'since-ms': 1, 'problem': 'any text'}}
-    assert report(down | {'flows': {'in': working, 'out': failing}}) == {'other side': 'mail-server-down'}
-    assert len(report(down | {'flows': {'in': failing, 'out': failing}})) == 2
-    assert report({'flows': {'in': failing, 'out': working}}) == {'gateway': 'other'}
-    no_tls = failing | {'why': "TLS failed; see the gateway's log for details"}
-    assert report({'flows': {'in': no_tls, 'out': working}}) == {'inbound P1': 'mta-credentials'}
-    assert report({'flows': {'in': working, 'out': failing | {'awaits-mail': True}}})
-    assert Api(x.mta).get('/v1/gateways')[0]['awaits-mail']
-    restarted = {'started-ms': 2, 'flows': {'in': working, 'out': working}}
-    assert report(restarted) == {'outbound mail': 'mail-rejected'}
-    assert report(restarted) == {}
     assert report({'faults': [{'cause': 'new', 'object': 'new', 'text': 'any text'}]}) == {'new': 'other'}
     assert [alert['severity'] for alert in alerts(x.mta)] == ['critical']
 

@@ -2,14 +2,11 @@
 """What operators see of a gateway in x400d: whether it runs, what it has refused, and what the mail server
 has said. What takes a wait, such as finding a dead gateway, is in tests/gateway/test_watched.py."""
 import contextlib
-import http.server
 import json
 import re
 import shlex
 import socket
-import socketserver
 import sqlite3
-import threading
 import time
 
 import pytest
@@ -340,34 +337,6 @@ def test_a_gateway_cannot_forge_events_or_fill_the_store(x):
     assert post(observations(x, 5, faults=[denied])) == 200
     advice = until(x, 'blocked')['advice']
     assert 'postdrop' in advice and 'start the mail server' not in advice
-
-    assert 'gateway-outdated' not in texts
-    assert post(observations(x, 6, version='0.3.0')) == 200
-    assert 'release 0.3.0, which does not enforce the restrictions' in x.mta.run('health')[1]
-
-
-def test_an_mta_of_release_0_2_0_gets_no_observations(x, world):
-    """It would log each as a denied request. Like this server, it has no /v1/gateways."""
-    asked = []
-
-    class Old(http.server.BaseHTTPRequestHandler):
-        def do_GET(self):
-            asked.append(f'{self.command} {self.path}')
-            self.send_error(404)
-
-        do_POST = do_GET
-
-        def log_message(self, *_):
-            pass
-
-    with socketserver.UnixStreamServer(str(world.directory / 'old'), Old) as old:
-        threading.Thread(target=old.serve_forever, args=[0.02], daemon=True).start()
-        x.gateway.configure({'control': old.server_address})
-        x.gateway.restart()
-        wait_for(lambda: 'GET /v1/gateways' in asked, 'it asks')
-        x.gateway.stop()
-        old.shutdown()
-    assert not [line for line in asked if line.startswith('POST')]
 
 
 def test_refusals_outlast_a_restart_of_the_mta(x):

@@ -231,8 +231,8 @@ def test_users_keep_their_numbers_their_settings_and_their_mail(upgraded, reques
         before = len(mta.queue())
         fay.cancel(types.SimpleNamespace(identifier=bytes.fromhex(was['deferred'])))
         wait_for(lambda: len(mta.queue()) == before - 1, 'the deferred message is cancelled')
-    assert not missing(was['remains'], mta.ctl('remains', 'list')) and not mta.entries('gus')
-    mta.ctl('remains', 'give', was['remains'][0]['id'], 'gus')
+    assert not missing(was['remains'], mta.ctl('orphans', 'list')) and not mta.entries('gus')
+    mta.ctl('orphans', 'give', was['remains'][0]['id'], 'gus')
     assert ids(mta.entries('gus')) == [was['left']]
 
 

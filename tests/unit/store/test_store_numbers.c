@@ -101,30 +101,6 @@ static void a_reception_that_was_taken_over_is_safe_from_its_first_node(void **s
     assert_int_equal(len, LIMIT_CHUNK);
 }
 
-static void assert_old_node_draws_an_unused_number(void)
-{
-    assert_in_range(server_sql("SELECT nextval(pg_get_serial_sequence('loose', 'content'))"), 8,
-                    UINT32_MAX);
-}
-
-static void the_sequence_of_an_older_node_is_kept_clear(void **state)
-{
-    (void)state;
-    put_large(f, 1, 1, LONG);
-    server_sql("UPDATE objects SET chunked = 7; UPDATE chunks SET content = 7");
-    put_large(f, 2, 2, LONG);
-    reset_sequences();
-    fixture_reopen(f);
-    assert_old_node_draws_an_unused_number();
-    reset_sequences();
-    reconnect();
-    assert_old_node_draws_an_unused_number();
-    server_sql(
-        "SELECT setval(pg_get_serial_sequence('loose', 'content'), MAX(content)) FROM chunks");
-    reconnect();
-    assert_old_node_draws_an_unused_number();
-}
-
 /* ---- other numbers --------------------------------------------------------------------------- */
 
 static void draw_from_all_sequences(int64_t time_ms)
@@ -405,29 +381,19 @@ static void nor_does_it_when_it_stops(void **state)
 static void a_reception_keeps_its_sums_in_a_copy(void **state)
 {
     static uint8_t chunk[LIMIT_CHUNK];
-    const int64_t id = store_new_id(f->store), taken = store_new_id(f->store);
+    const int64_t id = store_new_id(f->store);
+    const struct store_partial partial = {id, .chunks = 1, .tail = SLICE_LIT("tail")};
     size_t len;
 
     (void)state;
-    for (int64_t each = id; each <= taken; each++) {
-        const struct store_partial partial = {each, .chunks = 1, .tail = SLICE_LIT("tail")};
-
-        COMMIT_OK(f, store_put_chunk(txn, each, 0, slice_make(chunk, sizeof(chunk)));
-                  store_put_partial(txn, &partial));
-    }
+    COMMIT_OK(f, store_put_chunk(txn, id, 0, slice_make(chunk, sizeof(chunk)));
+              store_put_partial(txn, &partial));
     store_close(&f->store);
-    /* A node of version 0.2.0 has taken the second over, and may have replaced its octets. */
-    server_sql(
-        "UPDATE loose SET object_id = 2 WHERE object_id = (SELECT MAX(object_id) FROM loose);"
-        "UPDATE partials SET object_id = 2 WHERE object_id NOT IN"
-        " (SELECT object_id FROM loose)");
     server_sql("UPDATE chunks SET data = set_byte(data, 0, 1); UPDATE partials SET tail = "
                "'tale';" COPY_MARK);
     fixture_reopen(f);
-    for (uint32_t seq = 0; seq <= 1; seq++) {
+    for (uint32_t seq = 0; seq <= 1; seq++)
         assert_int_equal(store_read_partial(f->store, id, seq, chunk, &len), X4_EDAMAGED);
-        assert_int_equal(store_read_partial(f->store, 2, seq, chunk, &len), X4_OK);
-    }
 }
 
 /* ---- store_copy() ---------------------------------------------------------------------------- */
@@ -482,7 +448,6 @@ int main(int argc, char **argv)
     static const struct CMUnitTest tests[] = {
         ON_SERVER(no_content_is_overwritten),
         ON_SERVER(a_reception_that_was_taken_over_is_safe_from_its_first_node),
-        ON_SERVER(the_sequence_of_an_older_node_is_kept_clear),
         ON_SERVER(records_keep_their_order_whatever_the_sequences_say),
         ON_SERVER(ids_go_on_above_those_in_use),
         ON_SERVER(a_missing_part_is_named),

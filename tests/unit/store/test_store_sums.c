@@ -216,7 +216,7 @@ static void damage_is_not_read_ahead_as_good(void **state)
     assert_int_equal(pg_of(f->store->engine)->reader.conn.sent, before + 1);
 }
 
-static void a_reception_has_sums_unless_an_older_node_went_on_with_it(void **state)
+static void an_unfinished_reception_has_sums(void **state)
 {
     static uint8_t chunk[LIMIT_CHUNK];
     const struct store_partial partial = {.object_id = 1, .chunks = 2, .tail = SLICE_LIT("tail")};
@@ -233,18 +233,13 @@ static void a_reception_has_sums_unless_an_older_node_went_on_with_it(void **sta
     });
     for (uint32_t seq = 0; seq <= 2; seq++)
         assert_int_equal(store_read_partial(f->store, 1, seq, chunk, &len), X4_OK);
-    /* A disk changes rows without a transaction, so that their xmin stays that of their sums. */
-    server_sql("UPDATE chunks SET " FLIP("data") "; UPDATE partials SET " FLIP(
-        "tail") ";"
-                "UPDATE notes SET json = json");
+    server_sql("UPDATE chunks SET " FLIP("data") "; UPDATE partials SET " FLIP("tail"));
     assert_int_equal(store_get_partial(f->store, 1, &f->arena, &got), X4_EDAMAGED);
     for (uint32_t seq = 0; seq <= 2; seq++)
         assert_int_equal(store_read_partial(f->store, 1, seq, chunk, &len), X4_EDAMAGED);
-    server_sql("UPDATE chunks SET data = data WHERE seq = 0");
     object.content_len = 2 * LIMIT_CHUNK;
     COMMIT_OK(f, store_delete_partial(txn, 1); store_put_object(txn, &object);
               store_put_item(txn, &item));
-    assert_int_equal(store_check_content(f->store, 1, 0, LIMIT_CHUNK), X4_OK);
     assert_int_equal(check_content(f, 1), X4_EDAMAGED);
     assert_int_equal(server_sql("SELECT COUNT(*) FROM notes"), 1);
 }
@@ -261,9 +256,6 @@ static void no_sums_are_left_behind(void **state)
 
     put(f, 3, STORE_MESSAGE, "to bob", "pay 100");
     COMMIT_OK(f, store_put_chunk(txn, 4, 0, SLICE_LIT("broken off")); store_drop_chunks(txn, 4));
-    /* More than a portion of objects that an older node has deleted. */
-    server_sql("INSERT INTO notes SELECT 'sums', id::TEXT::BYTEA, 1, '' FROM generate_series(10, "
-               "2500) id");
     store_set_upkeep(f->store, true);
     for (const int64_t end = clock_ms() + 60 * 1000; server_sql("SELECT COUNT(*) FROM notes") > 1;
          usleep(10 * 1000)) {
@@ -285,7 +277,7 @@ int main(void)
     static const struct CMUnitTest on_server[] = {
         ON_STORE(damaged_chunks_are_found),
         ON_STORE(damage_is_not_read_ahead_as_good),
-        ON_STORE(a_reception_has_sums_unless_an_older_node_went_on_with_it),
+        ON_STORE(an_unfinished_reception_has_sums),
         ON_STORE(no_sums_are_left_behind),
     };
 

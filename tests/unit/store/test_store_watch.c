@@ -116,18 +116,6 @@ static void all_are_told_when_news_may_be_lost(void **state)
     assert_int_equal(told(&there), 0);
 }
 
-static void beside_a_node_of_release_0_2_all_look_every_two_seconds(void **state)
-{
-    struct store_node *row = memory_get(database->tables, 'n', store_epoch(a.store));
-    int looks = 0;
-
-    (void)state;
-    row->speaks = 1;
-    for (int ms = 0; ms < 6000; ms += STORE_POLL_MS)
-        looks += told(&there) == STORE_MAILBOX_ANY;
-    assert_int_equal(looks, 3);
-}
-
 static void a_watcher_may_end_any_watch(void **state)
 {
     static struct watcher second, third;
@@ -153,7 +141,6 @@ int main(void)
         AT_TWO_NODES(what_is_committed_is_told_at_all_nodes),
         AT_TWO_NODES(a_change_of_very_many_mailboxes_is_told_to_all),
         AT_TWO_NODES(all_are_told_when_news_may_be_lost),
-        AT_TWO_NODES(beside_a_node_of_release_0_2_all_look_every_two_seconds),
         AT_TWO_NODES(a_watcher_may_end_any_watch),
     };
 

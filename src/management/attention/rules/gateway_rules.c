@@ -206,21 +206,6 @@ bool gateway_is_silent(const struct subject *s, struct finding *f)
     return describe(s, f, EFFECT_NEEDS_REVIEW);
 }
 
-bool gateway_is_outdated(const struct subject *s, struct finding *f)
-{
-    const char *version = x4_json_text(s->gateway, "version");
-
-    if (!version || strverscmp(version, "0.4") >= 0 || gateway_is_disabled(s, s->gateway))
-        return false;
-    f->object = TEXT("%s", x4_json_text_or(s->gateway, "gateway", ""));
-    f->headline = TEXT("The gateway %s is outdated", x4_json_text_or(s->gateway, "name", ""));
-    f->text = TEXT("It runs release %s, which does not enforce the restrictions on security labels "
-                   "and spoofed senders. Upgrade and restart the gateway",
-                   version);
-    offer(f, "gateway", NULL);
-    return true;
-}
-
 bool gateway_is_on_loopback(const struct subject *s, struct finding *f)
 {
     const char *warning = x4_json_text(s->gateway, "warning");

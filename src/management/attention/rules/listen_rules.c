@@ -132,16 +132,15 @@ bool gateway_lacks_address(const struct subject *s, struct finding *f)
     return false;
 }
 
-static bool may_have_console_at(const struct cluster_node *node, const char *address)
+static bool has_console_at(const struct cluster_node *node, const char *address)
 {
     json_t *published = x4_json_parse(node->figures);
     const json_t *addresses =
         json_object_get(json_object_get(published, "gateways"), "console-addresses");
-    const bool is_older_release = published && !addresses;
     const bool has_address = x4_json_flag(addresses, address);
 
     json_decref(published);
-    return has_address || is_older_release;
+    return has_address;
 }
 
 /* The consoles of all nodes may listen on a virtual address, which only one node has at a time. */
@@ -152,7 +151,7 @@ static bool is_served_by_other_node(const struct control *c, const char *address
     for (size_t i = 0; i < view->node_count; i++) {
         const struct cluster_node *node = &view->nodes[i];
 
-        if (!node->dead && strcmp(node->name, c->p.node) != 0 && may_have_console_at(node, address))
+        if (!node->dead && strcmp(node->name, c->p.node) != 0 && has_console_at(node, address))
             return true;
     }
     return false;

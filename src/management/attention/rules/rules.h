@@ -175,7 +175,7 @@ rule_fn distress_arrived, distress_is_unconfirmed, distress_waits, commits_lost,
     perhaps_discarded, report_overdue, in_quarantine, dead_letters;
 rule_fn gateway_is_stopped, gateway_is_blocked, aftn_has_alarm, aftn_holds_distress, aftn_has_cases,
     gateway_certificate_expired, gateway_certificate_is_due, gateway_is_on_loopback,
-    gateway_is_silent, gateway_is_outdated, drop_is_silent, drop_is_stopped, drop_has_warning;
+    gateway_is_silent, drop_is_silent, drop_is_stopped, drop_has_warning;
 rule_fn swim_lacks_address_kinds, swim_uses_standby;
 rule_fn service_has_copy;
 rule_fn cannot_open, cannot_collect, all_transfers_fail, some_transfers_fail, cannot_send,

@@ -142,10 +142,8 @@ static void settle(struct request *r, unsigned status, const char *type,
     }
     r->status = status;
     r->response = response;
-    /* Windows PowerShell 5.1 decodes a response as ISO 8859-1 unless it has a charset. The other
-     * routes keep their exact type, which existing scripts may compare. */
-    if (slice_has_prefix(slice_str(r->path), "/api/v1/mail/") &&
-        slice_eq(slice_str(type), SLICE_LIT("application/json")))
+    /* Windows PowerShell 5.1 decodes a response as ISO 8859-1 unless it has a charset. */
+    if (slice_eq(slice_str(type), SLICE_LIT("application/json")))
         type = "application/json; charset=utf-8";
     reply_header(r, "Content-Type", type);
 }

@@ -94,10 +94,6 @@ static bool post_observations(struct console *c, json_t *peers, struct api_resul
         daemon_report_address(&c->conf.listeners[i], addresses);
     json_object_set_new(body, "listen-addresses", addresses);
     post_report(c, body, result);
-    if (result->status == 400) { /* Up to release 0.6, x400d rejects a report with addresses. */
-        json_object_del(body, "listen-addresses");
-        post_report(c, body, result);
-    }
     json_decref(body);
     return result->status != 0;
 }

@@ -54,7 +54,7 @@ static void add_if_matching(const struct request *r, const struct filter *filter
 
         if (t.entry.kept.serial)
             json_object_set_new(row, "message", entry_json(&t.entry, false));
-        /* x400d 0.5 drops the filter, so a bulk action would apply to every case. */
+        /* Only a filter selects cases for a bulk action. */
         if (x4_json_text(r->params, "filter"))
             actions_describe_for_bulk(&one, &t, row);
         json_array_append_new(items, row);
@@ -80,6 +80,7 @@ int answer_cases(struct request *r)
     items = json_array();
     for (size_t i = 0; i < page.count; i++)
         add_if_matching(r, filter, page.ids[i], items);
+    /* Needed beside 0.8, whose x400d refuses an answer without "filtered". */
     r->answer = json_pack("{s:o, s:o?, s:o*}", "items", items, "next",
                           page.cursor ? position_id_json(page.cursor) : NULL, "filtered",
                           source.text && *source.text ? json_true() : NULL);

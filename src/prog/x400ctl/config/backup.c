@@ -43,7 +43,6 @@ static int report_failure(struct ctl *ctl, const char *reason, bool is_store_onl
 {
     struct request r = request_begin(ctl, "POST", "/v1/backup/failed");
 
-    r.may_be_unknown = true;
     request_add(&r, "reason", reason);
     request_add(&r, "store-only", is_store_only ? "1" : NULL);
     request_add_option(&r, "damaged");
@@ -57,7 +56,6 @@ static int check_attempt(struct ctl *ctl)
     struct request r = request_begin(ctl, "GET", "/v1/backup/state");
     const char *damage, *not_compacted;
 
-    r.may_be_unknown = true;
     if (args_option(&ctl->args, "raw") || !request_send(&r))
         return request_end(&r);
     damage = x4_json_text_or(json_object_get(r.json, "attempt"), "damage", NULL);
@@ -139,7 +137,6 @@ static void warn_of_damage(struct ctl *ctl)
     struct request r = request_begin(ctl, "POST", "/v1/store/check");
     long long damaged = 0;
 
-    r.may_be_unknown = true;
     while (request_next_page(&r, "cursor"))
         damaged += x4_json_int(r.json, "damaged");
     if (damaged)
@@ -162,7 +159,6 @@ static void warn_of_journals(struct ctl *ctl)
     struct request r = request_begin(ctl, "GET", "/v1/gateways");
     size_t count;
 
-    r.may_be_unknown = true;
     count = request_send(&r) ? json_array_size(r.json) : 0;
     for (size_t i = 0; i < count; i++) {
         const json_t *gateway = json_array_get(r.json, i);

@@ -9,12 +9,8 @@ static void summarize(const json_t *c, struct verdict *v)
 {
     const json_t *condition = json_object_get(c, "condition");
 
-    if (condition)
-        verdict_set(v, x4_json_text_or(condition, "tone", "idle"), "%s",
-                    x4_json_text_or(condition, "text", ""));
-    else /* The MTA is of release 0.2.0. */
-        verdict_set(v, "idle", "“%s” is %s", x4_json_text_or(c, "name", "?"),
-                    x4_json_text_or(c, "state", "?"));
+    verdict_set(v, x4_json_text_or(condition, "tone", "idle"), "%s",
+                x4_json_text_or(condition, "text", ""));
 }
 
 static void print_queue(const json_t *c)

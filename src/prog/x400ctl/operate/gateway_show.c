@@ -129,7 +129,7 @@ static void print_one(const json_t *g)
                    x4_json_text_or(g, "version", ""), x4_json_text(g, "node") ? ", on " : "",
                    x4_json_text_or(g, "node", ""));
     else if (x4_json_text_is(g, "source", "tested") && !x4_json_text_is(g, "state", "stopped"))
-        print_fact("Status", "based on connection tests. The gateway runs release 0.2.0 or is on "
+        print_fact("Status", "based on connection tests. The gateway is on "
                              "another host, so rejected mail appears only in its own log");
     print_member_fact("Domain", g, "domain");
     print_member_fact("Originator", g, "default-originator");

@@ -51,14 +51,7 @@ const char *alert_label(const json_t *alert)
         return x4_json_text_or(alert, "level", "");
     if (x4_json_text_is(alert, "level", "solved"))
         return x4_json_text(alert, "closed") ? "closed" : "resolved";
-    if (x4_json_text(alert, "severity"))
-        return x4_json_text(alert, "severity");
-    /* An older x400d reports only the level. */
-    if (x4_json_text_is(alert, "level", "look"))
-        return "warning";
-    if (x4_json_text_is(alert, "level", "soon"))
-        return "notice";
-    return x4_json_text_or(alert, "level", "");
+    return x4_json_text_or(alert, "severity", "");
 }
 
 /* Scripts rely on these keywords, so piped output shows the level, not the severity. */

@@ -218,14 +218,8 @@ static const char *tone_of_health(const json_t *verdict)
 static void summarize(const json_t *status, struct verdict *v)
 {
     const json_t *verdict = json_object_get(status, "verdict");
-    const bool has_faults = json_array_size(json_object_get(status, "problems")) > 0;
 
-    if (verdict)
-        verdict_set(v, tone_of_health(verdict), "%s", x4_json_text_or(verdict, "text", ""));
-    else if (has_faults) /* An MTA of release 0.2.0 sends no health status. */
-        verdict_set(v, "bad", "The MTA has problems");
-    else
-        verdict_set(v, "idle", "The MTA is running");
+    verdict_set(v, tone_of_health(verdict), "%s", x4_json_text_or(verdict, "text", ""));
 }
 
 /* An alert that was raised by events describes the past, so it is printed with a time. */

@@ -61,7 +61,6 @@ json_t *affected_describe(const struct affected *a)
 {
     struct request r = request_begin(a->ctl, "POST", "/v1/affected");
 
-    r.may_be_unknown = true;
     request_set_json(&r, json_pack("{s:s, s:O*, s:O*, s:b, s:I}", "list", a->list, "from",
                                    a->from.counts, "to", a->to.counts, "approximate",
                                    a->is_approximate, "unexamined", (json_int_t)a->unexamined));

@@ -226,7 +226,7 @@ static int read_replies(struct passage *p, const struct product *t)
     else if (*refusal.text && counts_for_health(p, t))
         observe_not_accepted(p->gateway, buf_view(&p->id), &refusal);
     progress_flush(&p->progress);
-    if (observations_are_wanted(p->gateway))
+    if (p->gateway->observations)
         tell_replies(p, t);
     if (taken)
         GATEWAY_EVENT(p->gateway, EVENT_GATEWAY_TO_INTERNET, EV_SLICE("mts-id", buf_view(&p->id)),

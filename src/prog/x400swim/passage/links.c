@@ -19,7 +19,7 @@ enum {
     /* Only an accepted message proves that a queue has room again. But if the MTA has not retried
      * for this long, the refused messages have expired or have been deleted. */
     REFUSAL_MS = 30 * MINUTE_MS,
-    LISTED_FAULTS_MAX = 16, /* x400d 0.5 accepts status reports of only 16 KiB. */
+    LISTED_FAULTS_MAX = 16, /* More would not help an operator. */
 };
 
 struct links {

@@ -90,8 +90,8 @@ static int convert(struct passage *p)
 
 /* ---- the AMQP messages ----------------------------------------------------------------------- */
 
-/* Release 0.5 may take over the state, and cannot read the later outcomes. They need not be stored,
- * because another attempt finds them again. */
+/* Needed beside 0.8, which may take over the state and cannot read the later outcomes. They need
+ * not be stored, because another attempt finds them again. */
 #define LAST_STORED_OUTCOME MTCU_SWIM_EXPIRED
 
 static void pack_outcome(struct buf *out, const void *outcome)

@@ -27,7 +27,6 @@ static const char tables[] = EDITIONS_SCHEMA
     "CREATE INDEX traffic_ipm_id ON traffic (ipm_id) WHERE direction = 1;"
     "PRAGMA user_version = 2";
 
-/* Release 0.5 did not create this index, but can use a log that has it. */
 static const char message_id_index[] =
     "CREATE INDEX IF NOT EXISTS traffic_message_id ON traffic (message_id)"
     " WHERE direction = 1 AND digest NOTNULL";

@@ -1,16 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* SQL fragments that store and look up the checksums of envelopes and contents (store/checksum.h).
- * The checksums are rows of the table `notes`. Nodes of release 0.2 may share the database, and
- * neither write nor delete these rows. No action of such a node may therefore leave a wrong or
- * permanently orphaned checksum. */
+ * The checksums are rows of the table `notes`. */
 #pragma once
 
 #include "store/checksum.h"
 
 /* clang-format off */
 
-/* Each object has one checksum note, as in SQLite. The maintenance thread removes notes that an
- * older node has orphaned. */
+/* Each object has one checksum note, as in SQLite. */
 #define PG_SUMS_TOPIC      "'" SQL_OBJECT_SUMS "'"
 #define PG_SUMS_NAME(id)   id "::TEXT::BYTEA"
 #define PG_ARE_SUMS_OF(id) " topic = " PG_SUMS_TOPIC " AND name = " PG_SUMS_NAME(id)
@@ -25,8 +22,7 @@
     " (SELECT ctid FROM notes WHERE" PG_ARE_SUMS_OF("id") ")" from ")))"
 
 /* While a message is being received, each chunk and the tail of the partial have their own notes,
- * which expire after two weeks. Such a checksum is valid only if the same transaction (xmin) also
- * wrote the data row, because an older node may have resumed the transfer and replaced the data. */
+ * which expire after two weeks. */
 #define PG_CHUNK_TOPIC              "'chunk-sums'"
 #define PG_CHUNK_NAME(content, seq) "int8send(" content ") || int8send(" seq ")"
 #define PG_ARE_CHUNK_SUMS_OF(content)                                                              \
@@ -36,10 +32,9 @@
     "(INSERT INTO notes SELECT " topic ", " name ","                                               \
     " EXTRACT(EPOCH FROM now() + INTERVAL '14 days') * 1000, int8send(" sum ")" from               \
     " ON CONFLICT (topic, name) DO UPDATE SET until_ms = excluded.until_ms, json = excluded.json)"
-#define PG_RECEIVED_SUM(topic, name, row)                                                          \
-    " (SELECT json FROM notes n WHERE topic = " topic " AND name = " name " AND n.xmin = " row ".xmin)"
+#define PG_RECEIVED_SUM(topic, name) " (SELECT json FROM notes WHERE topic = " topic " AND name = " name ")"
 /* The sum of the row of `chunks`, or of the tail in the row of `partials`, that has this alias. */
-#define PG_CHUNK_SUM(row) PG_RECEIVED_SUM(PG_CHUNK_TOPIC, PG_CHUNK_NAME(row ".content", row ".seq"), row)
-#define PG_TAIL_SUM(row)  PG_RECEIVED_SUM(PG_TAIL_TOPIC, PG_SUMS_NAME(row ".object_id"), row)
+#define PG_CHUNK_SUM(row) PG_RECEIVED_SUM(PG_CHUNK_TOPIC, PG_CHUNK_NAME(row ".content", row ".seq"))
+#define PG_TAIL_SUM(row)  PG_RECEIVED_SUM(PG_TAIL_TOPIC, PG_SUMS_NAME(row ".object_id"))
 
 /* clang-format on */

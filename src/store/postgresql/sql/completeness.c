@@ -29,7 +29,7 @@ enum { SAMPLE = 500 }; /* rows at each end of a table */
     " (SELECT " PG_LOCAL_ID " FROM objects WHERE id = " object_id ") ORDER BY id + 0 DESC LIMIT 1000) t)"
 
 /* The evidence that a table must have rows. What was recorded at a stop holds only while the epoch
- * is the same, because each node that starts raises it, also one of release 0.2. */
+ * is the same, because each node that starts raises it. */
 #define HAD_ROWS_AT_STOP(table) META("stopped with " table) " = NULLIF(" META("epoch") ", 0)"
 #define WAS_CONFIGURED          META("directory") " > 0 OR EXISTS (SELECT FROM queues)"
 #define DIGESTS_ARE_NOT_DUE     META("digests until") " > EXTRACT(EPOCH FROM now() + INTERVAL '1 hour') * 1000"
@@ -43,8 +43,8 @@ enum { SAMPLE = 500 }; /* rows at each end of a table */
     " UNION ALL SELECT '" table "', (" ABSENT(table) ")::INTEGER, 1"                               \
     " WHERE " HAD_ROWS_AT_STOP(table) " OR " evidence
 
-/* Finds a table that lacks rows. Tables that were never marked as the original may be an original
- * of release 0.2, so there it is an error only if more than half of the sample is missing. An
+/* Finds a table that lacks rows. Tables that were never marked as the original may still be an
+ * original, so there it is an error only if more than half of the sample is missing. An
  * operator sets the mark to -1 to accept the loss. */
 static const struct pg_statement find_gap = {"ii",
     "SELECT name, missing, seen FROM (SELECT '', 0, 0"
@@ -62,19 +62,8 @@ static const struct pg_statement find_gap = {"ii",
     " ) gaps (name, missing, seen), (SELECT MAX(value) FROM meta WHERE name = 'original') m (mark)"
     " WHERE missing > CASE WHEN mark IS NULL THEN seen / 2 WHEN mark >= 0 THEN 0 END LIMIT 1"};
 
-/* The checksums of an unfinished reception count only if the same transaction wrote them and the
- * octets (checksums.h), and copying the database destroys that link. So besides setting the mark,
- * this statement rewrites both, but only where no node of release 0.2 can have replaced the octets.
- * Such a node would have given the reception an id of its own epoch, under which the tail has no
- * sum. */
 const struct pg_statement pg_mark_original = {"",
-    "WITH l AS MATERIALIZED (SELECT content FROM loose WHERE content >> 32 = object_id >> 32 AND " PG_IS_COPIED "),"
-    " c AS (UPDATE chunks SET seq = seq WHERE content = ANY (ARRAY(TABLE l))),"
-    " s AS (UPDATE notes SET json = json WHERE topic = " PG_CHUNK_TOPIC
-    "  AND substr(name, 1, 8) = ANY (ARRAY(SELECT int8send(content) FROM l))),"
-    " t AS (UPDATE notes SET json = json WHERE topic = " PG_TAIL_TOPIC " AND " PG_IS_COPIED " RETURNING name),"
-    " p AS (UPDATE partials SET chunks = chunks WHERE " PG_SUMS_NAME("object_id") " = ANY (ARRAY(TABLE t)))"
-    " INSERT INTO meta VALUES ('original', pg_current_xact_id()::TEXT::BIGINT % 4294967296)"
+    "INSERT INTO meta VALUES ('original', pg_current_xact_id()::TEXT::BIGINT % 4294967296)"
     " ON CONFLICT (name) DO UPDATE SET value = excluded.value"};
 
 /* The time of the digests is rounded down to the hour, so that it seldom has to be written. */

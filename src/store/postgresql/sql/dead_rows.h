@@ -20,7 +20,7 @@
 /* Whenever a row moves to another page, the server checks that its key is unique, and for that
  * reads all pages that the row has been on. A node's row is wide and changes with each commit, so
  * its key is made to change too: it includes the column "session", whose high half grows every 64
- * heartbeats. Nodes of release 0.2 only compare that column with what they have seen before. */
+ * heartbeats. */
 #define PG_SESSION "(session & 4294967295)"
 static inline int64_t pg_session_column(int64_t session, int64_t heartbeat)
 {

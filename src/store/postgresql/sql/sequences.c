@@ -8,26 +8,20 @@
 /* clang-format off */
 
 /* The highest number in use, if it is beyond the sequence's last. */
-#define BEYOND(table, column, more)                                                                \
-    "(SELECT MAX(" column ") FROM " table " WHERE " column " > last" more ")"
+#define BEYOND(table, column) "(SELECT MAX(" column ") FROM " table " WHERE " column " > last)"
 
-/* Only nodes of release 0.2 draw content numbers from the sequence of "loose", and they overwrite
- * any chunks that have the number drawn. Our own content numbers begin at 2^32, so that sequence
- * must also stay below that. Adding 4096 skips the numbers that other nodes have drawn and not yet
- * committed. */
+/* Adding 4096 skips the numbers that other nodes have drawn and not yet committed. */
 static const struct pg_statement repair = {"",
     "WITH s AS MATERIALIZED (SELECT owner, sequence,"
     "  CASE WHEN has_sequence_privilege(sequence, 'UPDATE')"
     "   AND has_sequence_privilege(sequence, 'SELECT, USAGE')"
     "   THEN COALESCE(pg_sequence_last_value(sequence), 0) END AS last"
-    "  FROM (VALUES ('track', 'id'), ('events_new', 'id'), ('doomed', 'id'), ('loose', 'content'))"
+    "  FROM (VALUES ('track', 'id'), ('events_new', 'id'), ('doomed', 'id'))"
     "  drawn (owner, number), pg_get_serial_sequence(owner, number) sequence),"
     " behind AS MATERIALIZED (SELECT sequence, CASE"
-    "  WHEN owner = 'track' THEN " BEYOND("track", "id", "")
-    "  WHEN owner = 'events_new' THEN " BEYOND("events_new", "id", "")
-    "  WHEN owner = 'doomed' THEN " BEYOND("doomed", "id", "")
-    "  WHEN last < 4294967296 THEN " BEYOND("chunks", "content", " AND content < 4294967296")
-    "  ELSE (SELECT COALESCE(MAX(content), 0) FROM chunks WHERE content < 4294967296) END AS used"
+    "  WHEN owner = 'track' THEN " BEYOND("track", "id")
+    "  WHEN owner = 'events_new' THEN " BEYOND("events_new", "id")
+    "  ELSE " BEYOND("doomed", "id") " END AS used"
     "  FROM s WHERE last IS NOT NULL)"
     " SELECT COUNT(setval(sequence, used + 4096)) FROM behind"};
 

@@ -37,7 +37,7 @@
 #define PG_SITE "split_part(current_setting('application_name'), ' ', 1)"
 
 /* Takes the named lock until the end of the transaction. Only subsequent statements see the
- * previous holder's changes. For the default schema, the lock is the same as in release 0.2. */
+ * previous holder's changes. All releases must derive the same lock from a schema. */
 #define PG_ADVISORY_LOCK(name)                                                                     \
     "SELECT pg_advisory_xact_lock(CASE " PG_SCHEMA_NAME " WHEN '" PG_DEFAULT_SCHEMA "' THEN 400"   \
     " ELSE hashtext(" PG_SCHEMA_NAME ") END, hashtext(" name "))"

@@ -102,7 +102,7 @@ function About({ gateway: g }: Props) {
     'Status source':
       g.source === 'tested' &&
       g.state !== 'stopped' &&
-      'Test connections. The gateway runs release 0.2.0 or is on another host, so rejected messages appear only in its own log.',
+      'Test connections. The gateway is on another host, so rejected messages appear only in its own log.',
     Domain: g.domain,
     'Default originator': g['default-originator'],
     Connector: g.connector && (
