@@ -64,6 +64,8 @@ class Plan:
     bounds: list[Stage] = dataclasses.field(default_factory=list)
     # Other stages include the tests of these, so they run only when they are named.
     repeats: list[Stage] = dataclasses.field(default_factory=list)
+    # The long stages that the changes since the last release call for. The verdict needs them too.
+    called_for: list[Stage] = dataclasses.field(default_factory=list)
     is_long_check: bool = False
 
     def stages(self) -> list[Stage]:
@@ -73,7 +75,11 @@ class Plan:
         return [stage for stage in self.stages() if not isinstance(stage, Build)]
 
     def required(self) -> list[Stage]:
-        return [stage for stage in self.tests() if stage not in self.long + self.bounds + self.repeats]
+        optional = self.optional_long() + self.bounds + self.repeats
+        return [stage for stage in self.tests() if stage not in optional]
+
+    def optional_long(self) -> list[Stage]:
+        return [stage for stage in self.long if stage not in self.called_for]
 
     def unnamed(self) -> list[Stage]:
         """The stages that run if none is named."""

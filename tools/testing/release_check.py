@@ -8,9 +8,10 @@ import os
 import sys
 from collections.abc import Sequence
 
+from . import long_stages
 from .inputs import Inputs
 from .lanes import Phase, Run
-from .plans import Plan
+from .plans import Plan, form_in_turn
 from .records import DIRECTORY, Record, Records
 from .results import Result, Verdict
 from .stages import Build, Stage
@@ -27,6 +28,15 @@ def refuse_test_variables() -> None:
         if name.startswith(('X400D_', 'PYTEST_ADDOPTS')) and name not in HARMLESS_VARIABLES:
             sys.exit(f'run-tests: the variable {name} changes the tests. Unset it for the release check.\n'
                      f'{HINT}')
+
+
+def require_long_stages(plan: Plan) -> None:
+    try:
+        paths = long_stages.changed_paths()
+    except TreeError as error:
+        sys.exit(f'run-tests: cannot compare this commit with the last release: {error}\n'
+                 'Use a clone with the full history.')
+    plan.called_for = plan.named(long_stages.called_for(long_stages.read_rules(form_in_turn()), paths))
 
 
 class SavingRun(Run):
@@ -67,6 +77,7 @@ class ReleaseCheck:
         if any(path.startswith(f'{DIRECTORY}/') for path in self.tree.files):
             sys.exit(f'run-tests: this commit contains {DIRECTORY}, but saved results must not be committed. '
                      f'Remove them with: git rm -r --cached {DIRECTORY}')
+        require_long_stages(plan)
         inputs = Inputs(self.tree.files)
         self.records = Records({stage: inputs.digest(stage) for stage in plan.tests()})
 

@@ -40,7 +40,7 @@ class Standing:
         return self.results_of(self.plan.tests()).missing(expected - postponed)
 
     def decisive_results(self) -> Results:
-        """A long stage need not run, but once it has failed, the commit has a known fault."""
+        """A long stage may be optional, but once it has failed, the commit has a known fault."""
         results = self.results_of([stage for stage in self.plan.tests() if stage not in self.plan.bounds])
         results.fail_missing(self.missing_tests())
         return results
@@ -58,5 +58,5 @@ class Standing:
 
     def last_line(self, commit: str) -> str:
         return (f'Release check of {commit[:9]}: {self.verdict()}. Stages {self.progress(self.required)}. '
-                f'Long stages {self.progress(self.plan.long)}. '
+                f'Long stages that no change calls for {self.progress(self.plan.optional_long())}. '
                 f'Bounds (not part of the verdict) {self.progress(self.plan.bounds)}.')

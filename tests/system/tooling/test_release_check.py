@@ -12,7 +12,7 @@ import sys
 
 import pytest
 from harness.mta import HANGS, wait_for
-from testing import plans
+from testing import long_stages, plans
 
 pytestmark = pytest.mark.needs('git')
 
@@ -30,7 +30,10 @@ FILES = {
     'tests/other/test_imported.py': 'from . import test_indirect\n',
     'tests/other/test_indirect.py': 'PAGE = ROOT / "docs/named.md"\n',
     'tests/system/test_system.py': '', 'tests/asan/test_asan.py': '', 'tests/system/helper.py': '',
-    'docs/lint.md': '', 'docs/named.md': '', 'docs/unread.md': ''}
+    'docs/lint.md': '', 'docs/named.md': '', 'docs/unread.md': '',
+    'meson.build': "project('x',\n  version: '1.0',\n)\n", 'alerts/old.c': 'int b;\n',
+    'docs/internals/testing.md': f'{long_stages.HEADER}\n| --- |\n'
+                                 '| alerts | `alerts/*.c` `meson.build` | `month` | a month |\n\nText'}
 SCRIPTS = {
     'build': 'true',
     'tiers': 'printf "tests/a.py::%s\\n" unit system asan coverage lint month bounds',
@@ -70,6 +73,7 @@ class Repository:
             (self.tree / name).parent.mkdir(parents=True, exist_ok=True)
             (self.tree / name).write_text(text)
         self.shell(f'git init -q && git add . && {GIT} commit -q -m first')
+        self.commit('mkdir tests/upgrade && git rev-parse HEAD >tests/upgrade/last-release')
 
     def copy_tools(self):
         tools = self.tree / 'tools'
@@ -142,7 +146,7 @@ def test_a_passed_check_is_not_repeated_until_the_product_changes(repository):
         '8 passed, 0 failed',
         f'Release check of {repository.shell("git rev-parse HEAD")[:9]}: PASSED. '
         f'Stages passed: {", ".join(REQUIRED)}; remaining: none. '
-        'Long stages passed: none; remaining: month. '
+        'Long stages that no change calls for passed: none; remaining: month. '
         'Bounds (not part of the verdict) passed: none; remaining: bounds.']
     for arguments in [], ['status']:
         second = repository.check(*arguments)
@@ -184,8 +188,46 @@ def test_the_long_check_runs_the_rest_and_shares_the_results(repository):
     long = repository.run('long')
     assert (long.status, long.ran) == (0, ['build', 'month', 'bounds']) and 'INCOMPLETE' in long.last_line
     done = repository.check()
-    assert (done.status, done.ran) == (0, EVERYTHING) and 'Long stages passed: month;' in done.last_line
+    assert (done.status, done.ran) == (0, EVERYTHING) and 'calls for passed: month;' in done.last_line
     assert repository.check('sample').ran == ['sample']
+
+
+@pytest.mark.parametrize('change, is_called_for', [
+    ('echo >>alerts/old.c', True), ('git mv alerts/old.c moved.c', True), ('echo x >>meson.build', True),
+    ('sed -i s/1.0/1.1/ meson.build', False), ('echo >>source.c', False)])
+def test_the_verdict_needs_the_long_stages_that_the_changes_call_for(repository, change, is_called_for):
+    repository.commit(change)
+    partial = repository.check(*REQUIRED)
+    assert (': INCOMPLETE.' if is_called_for else ': PASSED.') in partial.last_line
+    rest = repository.check()
+    assert (rest.status, rest.ran) == (0, ['build', 'month'] if is_called_for else [])
+    assert ': PASSED.' in rest.last_line
+
+
+def test_a_clone_without_the_last_release_cannot_pass(repository):
+    repository.commit(f'echo {"1" * 40} >tests/upgrade/last-release')
+    refused = repository.check()
+    assert (refused.status, refused.ran) == (1, []) and 'full history' in refused.output
+
+
+def test_the_list_ends_quietly_if_nobody_reads_it(repository):
+    reader, writer = os.pipe()
+    os.close(reader)
+    done = subprocess.run([sys.executable, 'tools/run-tests', 'release', 'list'], cwd=repository.tree,
+                          env=repository.env, stdout=writer, stderr=subprocess.PIPE, check=False)
+    os.close(writer)
+    assert (done.returncode, done.stderr) == (0, b'')
+
+
+def test_the_real_table_names_existing_paths_and_reaches_the_long_stages(monkeypatch):
+    monkeypatch.chdir(ROOT)
+    plan, rules = plans.release(), long_stages.read_rules(plans.form_in_turn())
+    patterns = [pattern for rule in rules for pattern in rule.patterns]
+    assert [pattern for pattern in patterns if not any(ROOT.glob(pattern))] == []
+    named = plan.named([stage for rule in rules for stage in rule.stages])
+    waiting_for_their_turn = ('site-month', 'site-faults')
+    assert [stage.name for stage in plan.long
+            if stage not in named and not stage.name.startswith(waiting_for_their_turn)] == []
 
 
 def test_a_failed_long_stage_fails_the_verdict_until_it_passes(repository):
