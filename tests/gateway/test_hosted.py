@@ -153,7 +153,7 @@ def test_mail_that_is_passed_on_is_signed_and_replies_reach_its_author(office, f
     mail = office.signed_mail('dave')
     [author] = mail['From'].addresses
     assert author.display_name == f'Carol (carol at example.org) via {forwarder.partition("@")[0]}'
-    assert (author.addr_spec, mail['Return-Path']) == (forwarder, f'<{forwarder}>')
+    assert (author.addr_spec, mail['Return-Path']) == (forwarder, f'<postmaster@{DOMAIN}>')
     office.reply(DAVE, mail)
     [reply] = office.provider.take('carol', 1)
     assert reply['In-Reply-To'] == mail['Message-ID']

@@ -549,9 +549,10 @@ def test_forwards_to_each_other_end_with_one_report(planned, origin):
     else:
         office.send([DAVE])
         assert [result['diagnostic-text'] for result in results(office)] == ['loop-detected']
-    # A bounce of Internet mail retraces the loop, because each round has Bob's address as its sender.
+    # A bounce of Internet mail retraces the loop, because each round has the postmaster as its sender.
     rounds, bounces = 5, 5 if origin == 'Internet' else 0
-    assert len(re.findall(f' to=<{BOB}>.* status=sent', office.postfix.log.read_text())) == rounds + bounces
+    assert [len(re.findall(f' to=<{to}>.* status=sent', office.postfix.log.read_text()))
+            for to in (BOB, f'postmaster@{DOMAIN}')] == [rounds, bounces]
 
 
 def test_blind_copies_stay_blind(office):

@@ -124,8 +124,8 @@ struct mixer_transaction {
     const struct smtp_envelope *envelope;
     const size_t *covers;   /* for each of its recipients, the index of the outcome */
     const char *message_id; /* includes the angle brackets */
-    /* The reverse path stands in for an Internet sender (to_internet/forwarder.c). */
-    bool is_from_forwarder;
+    /* The reverse path is the postmaster's, because a list or mailbox has passed the mail on. */
+    bool is_from_postmaster;
 };
 
 /* Receives the SMTP transactions in sequence, each as begin(), any number of write() calls, and

@@ -11,6 +11,7 @@ from harness import apdu
 from harness.api import Api
 from harness.crossing import SENDER, letter
 from harness.gateway import DOMAIN, gateway_dn, gateway_objects
+from harness.mta import wait_for
 from harness.p1client import P1Error
 from harness.site import Place, site
 from upgrade.gateway import on_the_wire, transfer
@@ -47,7 +48,7 @@ def test_a_gateway_from_an_old_site_file_forwards_mail_from_its_own_domain(cross
     assert x.codes(letter('offer')) == ['250 2.0.0']
     [mail] = x.wait_mails(1)
     [author] = parsed(mail.data)['From'].addresses
-    assert (author.domain, author.addr_spec) == (DOMAIN, mail.sender)
+    assert (author.domain, mail.sender) == (DOMAIN, f'postmaster@{DOMAIN}')
     assert parsed(mail.data)['Reply-To'] == SENDER
 
 
@@ -92,6 +93,17 @@ def test_the_author_learns_that_the_mail_server_has_refused_forwarded_mail(cross
     assert x.codes(letter('offer')) == ['250 2.0.0']
     [bounce] = x.wait_mails(1)
     assert (bounce.sender, bounce.recipients) == ('', [SENDER]) and b'Action: failed' in bounce.data
+
+
+def test_internet_mail_that_shows_no_loop_is_held_only_for_its_pace(crossing):
+    """A device repeats an alarm through a relay, or a list that drops the trace sends it back."""
+    x = crossing()
+    x.mta.ctl('set', 'ann', f'deputy={x.x400("paula")}')
+    for n in range(102):
+        fields = f'Message-ID: <alarm@example.org>\r\nX-Round: {n}\r\n'
+        assert x.codes(letter('alarm', fields=fields), sender='relay@example.org') == ['250 2.0.0']
+    wait_for(lambda: [item['state'] for item in x.mta.queue()] == ['held'], 'one copy is held')
+    assert [mail.recipients for mail in x.server.mails] == [['paula@example.org']] * 101
 
 
 def test_a_message_with_a_used_identifier_keeps_its_own_message_id_over_a_restart(crossing):

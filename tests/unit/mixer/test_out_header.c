@@ -167,8 +167,9 @@ static void requests_and_histories_pass(void **state)
     check->raw = SLICE_NONE;
     check->criticality = (struct ber_bits){0};
     mail = outgoing_send(&o);
-    assert_string_equal(rig->mails->envelope.reverse_path, "sales@works.acme.example.com");
-    assert_string_equal(rig->mails->envelope.recipients->orcpt, "x400;/S=Max/O=works" ACME);
+    assert_string_equal(rig->mails->envelope.reverse_path, "postmaster@x400.example.com");
+    assert_string_equal(rig->mails->envelope.recipients->orcpt,
+                        "rfc822;Max@works.acme.example.com");
     assert_int_equal(rig->mails->envelope.ret, SMTP_RET_FULL);
     assert_int_equal(rig->mails->envelope.priority, 4);
     assert_string_equal(mime_find_raw(mail, "DL-Expansion-History"),

@@ -124,7 +124,7 @@ static void the_forwarder_sends_and_the_author_is_answered(void **state)
 
         expect_from(mail, PRINTF("%s" VIA_ANN, cases[i].name), ANN_MAIL);
         expect_field(mail, "Reply-To", cases[i].reply_to);
-        assert_string_equal(rig->mails->envelope.reverse_path, ANN_MAIL);
+        assert_string_equal(rig->mails->envelope.reverse_path, POSTMASTER);
     }
 }
 
@@ -135,11 +135,11 @@ static void the_forwarder_is_a_list_a_mailbox_or_the_postmaster(void **state)
 
     expand(&p, TEAM);
     expect_from(leave(p), "jo at example.org via Team", TEAM_MAIL);
-    assert_string_equal(rig->mails->envelope.reverse_path, TEAM_MAIL);
+    assert_string_equal(rig->mails->envelope.reverse_path, POSTMASTER);
     p = forwarded(rig, JO, "From: " JO);
     expand(&p, OUTSIDE("jo"));
     expect_from(leave(p), "jo at example.org" VIA_ANN, ANN_MAIL);
-    assert_string_equal(rig->mails->envelope.reverse_path, ANN_MAIL);
+    assert_string_equal(rig->mails->envelope.reverse_path, POSTMASTER);
 
     unknown[0] = arrive(rig, JO, "From: " JO);
     unknown[1] = arrive(rig, JO, "From: " JO);
@@ -277,7 +277,7 @@ static void an_alias_is_replaced_only_for_an_outsider(void **state)
 
     rig_set_alias(rig, JO, "S=Jo; " RIG_GATEWAY);
     expect_from(leave(forwarded(rig, JO, "From: " JO)), "jo at example.org" VIA_ANN, ANN_MAIL);
-    assert_string_equal(rig->mails->envelope.reverse_path, ANN_MAIL);
+    assert_string_equal(rig->mails->envelope.reverse_path, POSTMASTER);
     rig_set_alias(rig, "ann@example.net", ANN);
     expect_from(outgoing_send(&o), "Ann Smith", "ann@example.net");
 }
@@ -301,7 +301,30 @@ static void a_forwarded_bounce_cannot_bounce(void **state)
         assert_string_equal(rig->mails->envelope.reverse_path, "");
     }
     leave(forwarded(rig, JO, "From: " JO "\r\nAuto-Submitted: auto-generated"));
-    assert_string_equal(rig->mails->envelope.reverse_path, ANN_MAIL);
+    assert_string_equal(rig->mails->envelope.reverse_path, POSTMASTER);
+}
+
+/* A machine's answer to this mail would go to the postmaster, and so be forwarded to it again. */
+static void the_postmasters_own_mail_gets_no_answer(void **state)
+{
+    struct rig *rig = unverified(state);
+
+    rig_set_alias(rig, POSTMASTER, ANN);
+    leave(forwarded(rig, JO, "From: " JO "\r\nTo: " POSTMASTER));
+    assert_string_equal(rig->mails->envelope.reverse_path, "");
+    leave(forwarded(rig, JO, "From: " JO "\r\nTo: " TEAM_MAIL));
+    assert_string_equal(rig->mails->envelope.reverse_path, POSTMASTER);
+}
+
+static void the_fields_that_stop_responders_are_carried(void **state)
+{
+    const struct mime_entity *mail = leave(forwarded(
+        unverified(state), JO,
+        "From: " JO "\r\nPrecedence: bulk\r\nX-Loop: " JO "\r\nX-Auto-Response-Suppress: OOF"));
+
+    expect_field(mail, "Precedence", "bulk");
+    expect_field(mail, "X-Loop", JO);
+    expect_field(mail, "X-Auto-Response-Suppress", "OOF");
 }
 
 static void a_bounce_reaches_the_author_or_the_postmaster(void **state)
@@ -312,19 +335,19 @@ static void a_bounce_reaches_the_author_or_the_postmaster(void **state)
         "Final-Recipient: rfc822; kim@example.org\r\nAction: failed\r\nStatus: 5.1.1\r\n\r\n--b\r\n"
         "Content-Type: text/rfc822-headers\r\n\r\nMessage-ID: <1@example.org>\r\n\r\n--b--\r\n";
     struct rig *rig = unverified(state);
-    const struct smtp_envelope *to_ann = rig_envelope(rig, "", ANN_MAIL, NULL);
+    const struct smtp_envelope *to_postmaster = rig_envelope(rig, "", POSTMASTER, NULL);
     const struct mts_recipient *recipient;
 
     rig_set_alias(rig, POSTMASTER, TEAM);
     leave(forwarded(rig, JO, "From: " JO "\r\nMessage-ID: <1@example.org>"));
-    assert_int_equal(rig_to_x400(rig, to_ann, slice_str(dsn)), X4_OK);
+    assert_int_equal(rig_to_x400(rig, to_postmaster, slice_str(dsn)), X4_OK);
     assert_int_equal(rig_to_internet(rig, &rig->apdus->apdu, SLICE_NONE), X4_OK);
     assert_string_equal(rig->mails->envelope.recipients->address, JO);
     expect_within(rig->mails->data, "Action: failed");
 
-    assert_int_equal(
-        rig_to_x400(rig, to_ann, SLICE_LIT("In-Reply-To: <1@example.org>\r\n\r\nNo such user\r\n")),
-        X4_OK);
+    assert_int_equal(rig_to_x400(rig, to_postmaster,
+                                 SLICE_LIT("In-Reply-To: <1@example.org>\r\n\r\nNo such user\r\n")),
+                     X4_OK);
     recipient = rig->apdus->apdu.message.envelope.recipients.items;
     expect_name(rig, &recipient->name, TEAM);
 }
@@ -338,7 +361,7 @@ static void an_unreadable_bounce_is_not_sent_to_the_whole_list(void **state)
     rig_set_alias(rig, POSTMASTER, ANN);
     expand(&p, TEAM);
     leave(p);
-    assert_int_equal(rig_to_x400(rig, rig_envelope(rig, "", TEAM_MAIL, NULL),
+    assert_int_equal(rig_to_x400(rig, rig_envelope(rig, "", POSTMASTER, NULL),
                                  SLICE_LIT("In-Reply-To: <1@example.org>\r\n\r\nNo such user\r\n")),
                      X4_OK);
     recipient = rig->apdus->apdu.message.envelope.recipients.items;
@@ -503,6 +526,8 @@ int main(void)
         RIG_TEST(several_authors_become_one_from),
         RIG_TEST(an_alias_is_replaced_only_for_an_outsider),
         RIG_TEST(a_forwarded_bounce_cannot_bounce),
+        RIG_TEST(the_postmasters_own_mail_gets_no_answer),
+        RIG_TEST(the_fields_that_stop_responders_are_carried),
         RIG_TEST(a_bounce_reaches_the_author_or_the_postmaster),
         RIG_TEST(an_unreadable_bounce_is_not_sent_to_the_whole_list),
         RIG_TEST(a_name_with_a_space_gets_a_short_address),

@@ -110,7 +110,7 @@ static int load_envelope(struct reading *r, const char *envelope, bool is_failur
     error = mixer_address_to_internet(r->m, &f->subject.apdu->message.envelope.originator.address,
                                       ADDRESS_ORIGINATOR, &from);
     would_loop = !error && from.rule == ADDRESS_BY_DDA && scan_is(from.internet, r->sender);
-    /* But forwarded mail that has come back has its forwarder's address. Its failure must retrace
+    /* But forwarded mail that has come back has the postmaster's address. Its failure must retrace
      * that path, or the author would never learn of a forwarding loop. */
     if (is_failure && trace_count_conversions(&f->subject.apdu->message.envelope.trace) > 1)
         would_loop = false;

@@ -380,21 +380,6 @@ static int note_recipient(const struct mixer *m, const char *envelope,
     return remember(m, MIXER_ROW_RECIPIENT, names[at], &value);
 }
 
-/* Finds the recipient for those bounces of forwarded mail that cannot become a report. A forwarding
- * mailbox would pass them on to the very address that has failed, so the postmaster is preferred.
- * Without either, any name will do that lets a DSN in. */
-static int map_forwarder(const struct mixer *m, const char *path, struct address_result *out)
-{
-    int error = mixer_address_to_x400(m, "postmaster", ADDRESS_RECIPIENT, out);
-
-    if (error || out->rule == ADDRESS_BY_POSTMASTER || out->rule == ADDRESS_BY_ALIAS)
-        return error;
-    error = mixer_address_to_x400(m, path, ADDRESS_RECIPIENT, out);
-    if (!error && out->refusal)
-        *out = (struct address_result){.x400.address = *address_map_null_sender(m->settings->map)};
-    return error;
-}
-
 /* Stores the O/R name that the reverse path stands for now, because aliases and mappings may change
  * before the notices come. */
 static int note_sender(const struct mixer *m, const struct mixer_transaction *t)
@@ -403,10 +388,11 @@ static int note_sender(const struct mixer *m, const struct mixer_transaction *t)
     struct address_result back;
     struct slice name, path;
     struct buf value;
-    int error = t->is_from_forwarder
-                    ? map_forwarder(m, e->reverse_path, &back)
-                    : mixer_address_to_x400(m, e->reverse_path, ADDRESS_RECIPIENT, &back);
+    int error = mixer_address_to_x400(m, e->reverse_path, ADDRESS_RECIPIENT, &back);
 
+    /* Without a postmaster, any name will do that lets a DSN in. */
+    if (!error && back.refusal && t->is_from_postmaster)
+        back = (struct address_result){.x400.address = *address_map_null_sender(m->settings->map)};
     if (error || back.refusal || back.rule == ADDRESS_BY_NULL_SENDER)
         return error;
     if (internet_name(m, slice_str(e->envid), e->reverse_path, NULL, &name) ||

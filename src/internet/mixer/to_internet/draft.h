@@ -26,7 +26,7 @@ struct draft_body {
 /* The sender of mail whose author is on the Internet (forwarder.c). */
 struct draft_forwarder {
     const struct or_name *name; /* NULL if the postmaster stands in */
-    const char *address;        /* NULL until draft_forwarder() has chosen it */
+    const char *address;        /* NULL until it has been chosen */
 };
 
 struct draft {
@@ -53,7 +53,7 @@ struct draft {
     unsigned marked_multipart;  /* the multipart that wraps the marking and the body, or 0 */
 
     struct draft_forwarder forwarder;
-    bool is_from_forwarder; /* see struct mixer_transaction */
+    bool is_from_postmaster; /* see struct mixer_transaction */
     bool is_retry; /* The gateway has converted this APDU before, perhaps in an earlier release. */
     const char *message_id;
     char delimiter[32]; /* common prefix of all generated boundary lines */
@@ -163,10 +163,10 @@ void draft_people(struct draft *d, const struct draft_message *message);
 /* forwarder.c */
 /* Like mixer_check_foreign(). name may be NULL. */
 bool draft_is_foreign(struct draft *d, const struct or_name *name);
-/* Returns the last list that has expanded the message, or else its originator. */
-const struct or_name *draft_report_destination(struct draft *d);
-/* Returns the address that replaces a foreign sender. */
-const char *draft_forwarder(struct draft *d);
+/* Returns the last list that has expanded the message, or NULL. */
+const struct or_name *draft_last_list(struct draft *d);
+/* Returns the address of the postmaster at the gateway's domain. */
+const char *draft_postmaster(struct draft *d);
 struct draft_author {
     struct slice name;   /* in UTF-8; may be empty */
     const char *address; /* may be NULL */

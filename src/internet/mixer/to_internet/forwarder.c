@@ -3,7 +3,7 @@
  * The conversion breaks the author's DKIM signature, and the author's SPF record does not list our
  * host, so receivers that enforce DMARC would reject the author's address. As mailing lists do, the
  * gateway sends such mail from the "forwarder": the list or mailbox that has passed it on.
- * people.c writes the forwarder in From, and transactions.c in the SMTP envelope. */
+ * people.c writes the forwarder in From. */
 #include "internet/mixer/to_internet/draft.h"
 
 #include "internet/mixer/addresses.h"
@@ -114,7 +114,7 @@ static bool try_forwarder(struct draft *d, const struct or_name *name)
     return true;
 }
 
-static const struct or_name *last_list(struct draft *d)
+const struct or_name *draft_last_list(struct draft *d)
 {
     const struct ber_list lists =
         draft_history(d, &d->envelope->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
@@ -122,20 +122,19 @@ static const struct or_name *last_list(struct draft *d)
     return lists.count ? &BER_ITEM(lists, struct mts_dl_expansion, lists.count - 1)->name : NULL;
 }
 
-const struct or_name *draft_report_destination(struct draft *d)
+const char *draft_postmaster(struct draft *d)
 {
-    const struct or_name *list = last_list(d);
+    const char *address = arena_printf(d->m->arena, "postmaster@%s", d->m->settings->domain);
 
-    return list ? list : &d->envelope->originator;
+    return draft_ok(d, address ? X4_OK : X4_ENOMEM) ? address : "";
 }
 
-const char *draft_forwarder(struct draft *d)
+static const char *forwarder_address(struct draft *d)
 {
-    if (d->forwarder.address || try_forwarder(d, last_list(d)) ||
-        try_forwarder(d, common_forwarding_mailbox(d)))
-        return d->forwarder.address;
-    d->forwarder.address = arena_printf(d->m->arena, "postmaster@%s", d->m->settings->domain);
-    return draft_ok(d, d->forwarder.address ? X4_OK : X4_ENOMEM) ? d->forwarder.address : "";
+    if (!d->forwarder.address && !try_forwarder(d, draft_last_list(d)) &&
+        !try_forwarder(d, common_forwarding_mailbox(d)))
+        d->forwarder.address = draft_postmaster(d);
+    return d->forwarder.address;
 }
 
 /* ---- display names --------------------------------------------------------------------------- */
@@ -181,7 +180,7 @@ static void add_author(struct draft *d, const struct draft_author *author, struc
 
 void draft_add_forwarder(struct draft *d, const struct draft_author *author)
 {
-    const char *address = draft_forwarder(d);
+    const char *address = forwarder_address(d);
     struct buf name;
 
     buf_init(&name, LIMIT_MIME_HEADER);

@@ -65,11 +65,12 @@ static void note_redirection(struct draft *d, const struct mts_recipient *r, str
     if (!history.count)
         return;
     intended = draft_address(d, &first->intended.name.address);
-    if (intended)
-        copy->named_as = intended;
-    buf_text(&d->value, "x400;");
-    if (draft_decoded(d, address_print_std(&first->intended.name.address, true, &d->value)) &&
-        fits_orcpt(d, buf_view(&d->value)))
+    if (!intended)
+        return;
+    copy->named_as = intended;
+    /* Some servers refuse the recipient if ORCPT has any other type of address. */
+    buf_printf(&d->value, "rfc822;%s", intended);
+    if (text_is_ascii(slice_str(intended)) && fits_orcpt(d, buf_view(&d->value)))
         copy->smtp.orcpt = keep_value(d);
     buf_reset(&d->value);
 }
@@ -172,21 +173,38 @@ static bool is_automatic_reply(const struct draft_message *message, const char *
            slice_starts_with_nocase(slice_str(originator), SLICE_LIT("Mailer-Daemon@"));
 }
 
-/* A bounce must never get the forwarder's address, even if it had a reverse path. Its own bounce
- * would be forwarded in the same way, and so on for ever. */
+/* The postmaster's own mail may be forwarded too, so this looks at the heading, which shows the
+ * original recipient even after a list. */
+static bool is_for_postmaster(struct draft *d, const struct ipm_heading *heading)
+{
+    struct address_result postmaster;
+
+    if (!draft_ok(d, mixer_address_to_x400(d->m, "postmaster", ADDRESS_RECIPIENT, &postmaster)) ||
+        postmaster.refusal)
+        return false;
+    BER_FOR(const struct ipm_recipient_specifier, r, heading->primary_recipients) {
+        const struct or_name *name = r->recipient.formal_name;
+
+        if (name && or_address_equal(&name->address, &postmaster.x400.address))
+            return true;
+    }
+    return false;
+}
+
+/* Machines answer to the reverse path. The address of a list or forwarding mailbox would pass the
+ * answer on to the same recipients, so such mail leaves with the postmaster's (RFC 5321 3.9.2). A
+ * message that may itself be such an answer gets none, or the exchange could go on for ever. */
 static const char *reverse_path_of(struct draft *d, const struct draft_message *message,
                                    const char *originator)
 {
-    const struct or_name *destination = draft_report_destination(d);
-
     if (!originator[0])
         return originator;
-    if (!draft_is_foreign(d, &d->envelope->originator) && !draft_is_foreign(d, destination))
-        return path_of(d, destination, originator);
-    if (is_automatic_reply(message, originator))
+    if (!draft_last_list(d) && !draft_is_foreign(d, &d->envelope->originator))
+        return originator;
+    if (is_automatic_reply(message, originator) || is_for_postmaster(d, message->ipm.heading))
         return "";
-    d->is_from_forwarder = true;
-    return draft_forwarder(d);
+    d->is_from_postmaster = true;
+    return draft_postmaster(d);
 }
 
 static struct smtp_envelope envelope_of(struct draft *d, const char *reverse_path)
@@ -215,7 +233,7 @@ static void send_next(struct draft *d, struct copies *copies, struct smtp_envelo
     const struct mixer_transaction transaction = {.envelope = &envelope,
                                                   .covers = covers,
                                                   .message_id = d->message_id,
-                                                  .is_from_forwarder = d->is_from_forwarder};
+                                                  .is_from_postmaster = d->is_from_postmaster};
     struct buf fields;
 
     envelope.smtputf8 = !text_is_ascii(slice_str(envelope.reverse_path));

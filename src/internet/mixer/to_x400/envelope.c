@@ -2,6 +2,7 @@
 /* Builds the P1 envelope for a mail from the Internet, with its priority, report requests and
  * trace, from the SMTP envelope and the header (RFC 2156 5.1.5 to 5.1.7, appendix A). It also
  * counts the mail's earlier conversions, by which a loop is detected. */
+#include "base/scan.h"
 #include "internet/mime/write.h"
 #include "internet/mixer/addresses.h"
 #include "internet/mixer/date.h"
@@ -245,9 +246,18 @@ static bool read_expansion(struct inbound *in, const char *value, struct mts_dl_
     return !list.refusal && slice_present(out->time);
 }
 
+/* The mail of our own lists has this reverse path when an alias leads it back to X.400. */
+static bool is_from_own_postmaster(struct inbound *in)
+{
+    const char *postmaster = arena_printf(in->m->arena, "postmaster@%s", in->m->settings->domain);
+
+    return inbound_ok(in, postmaster ? X4_OK : X4_ENOMEM) && in->m->is_sender_trusted &&
+           scan_is(slice_str(in->mail->envelope->reverse_path), postmaster);
+}
+
 /* X.400 sends reports to the last distribution list, and checks permissions against that list. The
- * expansion history is therefore accepted only if the last list is the reverse path, and its lists
- * are mapped like senders. */
+ * expansion history is therefore accepted only if the last list is the reverse path or the mail is
+ * our own, and its lists are mapped like senders. */
 static void add_expansions(struct inbound *in, struct mts_envelope *envelope)
 {
     struct mts_dl_expansion items[HISTORY_MAX];
@@ -258,8 +268,10 @@ static void add_expansions(struct inbound *in, struct mts_envelope *envelope)
         if (!read_expansion(in, f->raw, &items[first - 1]))
             break;
     }
-    if (first < HISTORY_MAX &&
-        or_address_equal(&items[HISTORY_MAX - 1].name.address, &envelope->originator.address))
+    if (first == HISTORY_MAX)
+        return;
+    if (or_address_equal(&items[HISTORY_MAX - 1].name.address, &envelope->originator.address) ||
+        is_from_own_postmaster(in))
         inbound_ok(in, mts_extension_set(&envelope->extensions, MTS_EXT_DL_EXPANSION_HISTORY,
                                          &(struct ber_list){items + first, HISTORY_MAX - first},
                                          in->m->arena));

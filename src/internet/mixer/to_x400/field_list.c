@@ -12,7 +12,8 @@
 /* The unmapped fields that are carried by default. Others are carried only in strict mode, because
  * carried fields become a visible text part for P2 (1984) peers. */
 static const char USUAL[] =
-    "Comments|Keywords|Resent-*|List-*|SIO-Label|X-Protective-Marking|MMHS-*";
+    "Comments|Keywords|Resent-*|List-*|SIO-Label|X-Protective-Marking|MMHS-*|"
+    "Precedence|X-Loop|X-Auto-Response-Suppress";
 
 /* These fields only record which programs handled the message. There may be dozens of them, so they
  * are placed last in the list of omitted items. */
