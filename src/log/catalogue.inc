@@ -388,14 +388,11 @@ EVENT(LIST_MEMBER_FAILED, 20303, WARNING, X400,
 EVENT(ALREADY_SERVED, 20305, INFO, X400,
       "{mts-id}: duplicate copy for {to} suppressed: the recipient is addressed more than once, for example through lists", "")
 EVENT(CIRCLE_ENDED, 20306, WARNING, X400,
-      "{mts-id}: mail loop detected: message from {originator} not forwarded by {to}, because the same content keeps returning from {connector} as a new message",
-      "A list or forwarding rule at the remote MTA points back to this list or mailbox. Remove one of the two references.")
+      "{mts-id}: mail loop detected: message from {originator} for {to} not passed on, because the same content keeps arriving from {connector} as a new message",
+      "The message is held, unless it is distress traffic. If a remote list or forwarding rule leads back to this address, remove one of the two references and delete the message. If the sender repeats the message on purpose, release it.")
 EVENT(REPORT_WITHHELD, 20307, WARNING, X400,
       "{mts-id}: non-delivery report to {originator} about {to} suppressed: the remote list reached via {connector} has already received several today, and may be distributing them to its members",
       "Ask the owner of that list to remove or correct the member.")
-EVENT(CIRCLE_SUSPECTED, 20308, WARNING, X400,
-      "{mts-id}: possible mail loop: the same content from {originator} keeps arriving from {connector} as a new message, and {to} continues to forward it",
-      "If the sender repeats this message on purpose, no action is needed. Otherwise a list or forwarding rule at a remote MTA leads back to this list or mailbox; remove one of the references.")
 EVENT(REDIRECTED, 20320, INFO, X400,
       "{mts-id}: redirected from {intended} to {to}: {detail}", "")
 EVENT(REDIRECTION_LOOP, 20321, WARNING, X400,

@@ -5,17 +5,18 @@ import itertools
 import time
 
 import pytest
-from harness import apdu
+from harness import amhs, apdu
+from harness.aftn import Message
 from harness.api import Api
 from harness.apdu import To
-from harness.ber import decode, integer, printable, tlv
+from harness.ber import bits, decode, integer, printable, tlv
 from harness.mta import wait_for
 from harness.tester import WANTS_FAILURE, ipm
 
 from conformance.test_lists import dl, passed
 
-CIRCLE_ENDED, REPORT_WITHHELD, CIRCLE_SUSPECTED = 20306, 20307, 20308
-LOOP, REDIRECTION_LOOP = (1, 3), (1, 27)
+CIRCLE_ENDED, REPORT_WITHHELD = 20306, 20307
+LOOP, REDIRECTION_LOOP, HELD = (1, 3), (1, 27), 'held'
 MANY = 12  # rounds, after which a circle counts as endless
 
 
@@ -29,10 +30,22 @@ def alerts(bed, rule):
     return [one for one in Api(bed.iut).get('/v1/attention') if one['rule'] == rule]
 
 
+def held(bed):
+    return [item['item'] for item in bed.iut.ctl('queue', 'list', '--filter', 'rule=mail-loop')['items']]
+
+
+def sent(bed):
+    """Like bed.outcome(), but held mail may stay, and the testers' lists are joined."""
+    wait_for(lambda: all(item['state'] == 'held' for item in bed.iut.queue()), 'only held mail is queued')
+    return [got for tester in bed.testers for got in tester.take()]
+
+
 def go_round(bed, send_back):
     """Gives each message that leaves to send_back(). Returns their number, and the outcomes reported."""
     for rounds in range(MANY):
-        got = sum(bed.outcome(), [])
+        got = sent(bed)
+        if not got:
+            return rounds, [HELD] * len(held(bed))
         if got[0].kind == apdu.REPORT:
             return rounds, [outcome for report in got for outcome in report.outcomes.values()]
         send_back(*got)
@@ -50,7 +63,7 @@ def test_lists_that_contain_each_other(bed, back_from):
             bed.iut.restart()
         testers[back_from].send([ours], content=got.content, sender='theirs-request')
 
-    assert go_round(bed, send_back) == (5, [LOOP])
+    assert go_round(bed, send_back) == (5, [HELD])
     assert len(bed.iut.messages('bob')) == 5 and len(bed.iut.events(CIRCLE_ENDED)) == 1
     testers[back_from].send([ours], content=ipm(tlv(0x8e, b'news')), sender='theirs-request')
     assert len(bed.iut.messages('bob')) == 6
@@ -75,12 +88,12 @@ def test_a_neighbour_that_reencodes_the_content(bed, first_from, first_sender, s
     contents = encodings(testers[first_from].user('tess'), b'text\r\n' * (size // 6))
     testers[first_from].send([ours], content=next(contents), sender=first_sender)
     assert go_round(bed, lambda _: testers[1].send([ours], content=next(contents), sender='theirs-request')) \
-        == (5, [LOOP])
+        == (5, [HELD])
     [alert] = wait_for(lambda: alerts(bed, 'mail-loop'), 'the alert')
     assert alert['severity'] == 'warning' and 'theirs-request' in alert['summary']
     for _ in range(MANY):  # the author may repeat the message
         testers[first_from].send([ours], content=next(contents))
-    assert [got.kind for got in sum(bed.outcome(), [])] == [apdu.MESSAGE] * MANY
+    assert [got.kind for got in sent(bed)] == [apdu.MESSAGE] * MANY
 
 
 def test_a_long_content_that_the_neighbour_reencodes_once(bed):
@@ -89,7 +102,7 @@ def test_a_long_content_that_the_neighbour_reencodes_once(bed):
     original, reencoded = itertools.islice(encodings(one.user('tess'), b'text\r\n' * 30_000), 2)
     one.send([ours], content=original)
     assert go_round(bed, lambda _: two.send([ours], content=reencoded, sender='theirs-request')) \
-        == (6, [LOOP])
+        == (6, [HELD])
 
 
 def test_a_neighbour_that_keeps_the_address_of_an_author_behind_it(bed):
@@ -104,32 +117,75 @@ def test_a_neighbour_that_keeps_the_address_of_an_author_behind_it(bed):
         two.transfer(tlv(apdu.MESSAGE, envelope, tlv(0x04, content)))
 
     submit(author)
-    assert go_round(bed, lambda _: submit(two.user('theirs'))) == (5, [LOOP])
+    assert go_round(bed, lambda _: submit(two.user('theirs'))) == (5, [HELD])
 
 
-def test_a_possible_loop_through_a_third_site_raises_the_alert(bed):
-    one, _, three = bed.start(dl(bed, 'ours', bed.lands[1].user('theirs')))
+def test_a_loop_that_begins_at_a_third_site_can_be_released(bed):
+    ours = bed.user('ours')
+    one, _, three = bed.start(dl(bed, 'ours', 'bob', bed.lands[1].user('theirs')))
     content = next(encodings(one.user('tess'), b'text'))
-    for _ in range(MANY):
-        three.send([bed.user('ours')], content=content, sender='third-request')
-    assert [got.kind for got in sum(bed.outcome(), [])] == [apdu.MESSAGE] * MANY
-    [alert] = wait_for(lambda: alerts(bed, 'mail-loop'), 'the alert')
-    assert 'possible mail loop' in alert['summary'].lower() and len(bed.iut.events(CIRCLE_SUSPECTED)) == 1
+
+    def send_back(_=None):
+        three.send([ours], content=content, sender='third-request')
+
+    send_back()
+    assert go_round(bed, send_back) == (5, [HELD])
+    bed.iut.run('--yes', 'queue', 'release', '--all')
+    assert len(held(bed)) == 1
+    bed.iut.ctl('--yes', 'queue', 'release', '--filter', 'rule=mail-loop')
+    assert go_round(bed, send_back) == (1, [HELD])
+    assert len(bed.iut.messages('bob')) == 6
+
+
+def rule(bed, action):
+    return {f'{bed.here.base}/cn=Configuration/cn=Rules/cn=r1':
+            {'position': 1, 'condition': 'to:ann', 'action': action, 'target': bed.lands[1].user('far')}}
+
+
+@pytest.mark.parametrize('cause, delivered', [('redirect', 0), ('copy', 6), ('deliver-to-both', 5)])
+def test_a_circle_through_a_rule_or_a_forwarded_copy(bed, cause, delivered):
+    """Of a rule's copy, only the copy is held."""
+    ann = bed.user('ann')
+    both = {bed.here.mailbox('ann'): {'deputy': bed.lands[1].user('far'), 'deliver-to-both': True}}
+    one, two, _ = bed.start(both if cause == 'deliver-to-both' else rule(bed, cause), debug=False)
+    one.send([ann], content=next(encodings(one.user('tess'), b'text')))
+    assert go_round(bed, lambda got: two.send([ann], content=got.content, sender='far')) == (5, [HELD])
+    assert len(bed.iut.messages('ann')) == delivered
+    bed.iut.ctl('queue', 'release', *held(bed))
+    [], [_], [] = bed.outcome()
+    assert len(bed.iut.messages('ann')) == (6 if delivered else 0)
+
+
+def test_a_circle_through_the_default_recipient(bed):
+    far, allowed = bed.lands[1].user('far'), bits('001', 0x48)
+    one, two, _ = bed.start({bed.here.server: {'default-recipients': [{'space': bed.here.space, 'to': far}]}})
+    one.send([bed.user('gone')], allowed)
+    assert go_round(bed, lambda _: two.send([bed.user('gone')], allowed, sender='far')) == (5, [HELD])
+
+
+def test_distress_traffic_is_never_held(bed):
+    """It bounces at the limit on its pace."""
+    _, two, _ = bed.start(dl(bed, 'ours', bed.lands[1].user('theirs')), debug=False)
+    bed.iut.ctl('set', 'to amhsland-3', 'address-spaces+=C=XX; A=ICAO')
+    content = ipm(amhs.basic_part(Message('MAYDAY', 'SS')))
+    two.transfer(*(two.message([bed.user('ours')], integer(2, 0x47), content=content, sender='theirs-request')
+                   for _ in range(102)))
+    kinds = [got.kind for got in sent(bed)]
+    assert (kinds.count(apdu.MESSAGE), kinds.count(apdu.REPORT), held(bed)) == (101, 1, [])
 
 
 def test_deputies_of_each_other(bed):
     ann = bed.user('ann')
     _, two, _ = bed.start({bed.here.mailbox('ann'): {'deputy': bed.lands[1].user('far')}})
     two.send([ann])
-    assert go_round(bed, lambda got: two.send([ann], content=got.content, sender='far')) == \
-        (5, [REDIRECTION_LOOP])
+    assert go_round(bed, lambda got: two.send([ann], content=got.content, sender='far')) == (5, [HELD])
     assert len(bed.iut.events(CIRCLE_ENDED)) == 1
 
 
 def test_deputies_whose_neighbour_renews_the_trace_only(bed):
     one, two, _ = bed.start({bed.here.mailbox('ann'): {'deputy': bed.lands[1].user('far')}})
-    sent = one.send([bed.user('ann')], when=time.time() - 60)
-    assert go_round(bed, lambda _: two.transfer(with_trace(sent.octets, apdu.trace(two.user('far'))))) == \
+    first = one.send([bed.user('ann')], when=time.time() - 60)
+    assert go_round(bed, lambda _: two.transfer(with_trace(first.octets, apdu.trace(two.user('far'))))) == \
         (1, [REDIRECTION_LOOP])
 
 

@@ -362,7 +362,8 @@ def test_a_suspected_loop_of_copies_does_not_stop_the_originals(bed):
     one, _, _ = start(bed, ('to:team', 'copy', bed.lands[1].user('far')))
     for sender in ['tess'] + ['other'] * 7:
         one.send([bed.user('team')], sender=sender)
-    reports, copies, [] = bed.outcome()
+    wait_for(lambda: [item['state'] for item in bed.iut.queue()] == ['held'] * 3, 'three copies are held')
+    reports, copies, [] = (tester.take() for tester in bed.testers)
     assert (reports, len(copies), counts(bed)) == ([], 5, (8, 8, 0))
 
 

@@ -283,15 +283,18 @@ OF_HARDSHIPS = {
     },
     'circle': {
         'a circle through a neighbour has no end': [
-            ('src/mta/routing/resubmission_loops.c', 'if (count_round(w, recipient, party)) {',
-             'if (true) {')],
+            ('src/mta/loops/circles.c', 'is_return(&c) &&', 'is_return(&c) && false &&')],
+        'a circle bounces': [
+            ('src/mta/decide/circle.c', 'if (mta_is_distress_traffic(w))', 'if (true)')],
     },
     'list-circle': {
         'a re-encoded content counts as a new one': [
-            ('src/mta/routing/fingerprint.c', 'out->content = arena_dup(',
-             'out->content = true ? out->content : arena_dup(')],
+            ('src/mta/loops/fingerprint.c', 'out->content = digest_of(',
+             'out->content = true ? out->content : digest_of(')],
+        'a bulletin counts as a loop': [
+            ('src/mta/loops/circles.c', 'is_return(&c) &&', '(is_return(&c) || true) &&')],
         "a neighbour's list counts as the author": [
-            ('src/mta/routing/fingerprint.c', ': MTA_AUTHOR_IS_ANOTHER;', ': MTA_AUTHOR_UNKNOWN;')],
+            ('src/mta/loops/fingerprint.c', ': MTA_AUTHOR_IS_ANOTHER;', ': MTA_AUTHOR_IS_ORIGINATOR;')],
     },
     'overrun': {
         'who overruns the window is aborted': [

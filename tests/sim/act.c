@@ -256,7 +256,7 @@ const struct sim_kind sim_kinds[] = {
      "the deputy of U53 of a node is at a robot, which submits to U53 anew",
      NULL},
     {"list-circle",
-     {"node", "robot"},
+     {"node", "robot", "repeats"},
      "robot",
      "U55 of a node is a list of a robot's list, which re-encodes and submits to U55 anew",
      NULL},

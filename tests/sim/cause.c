@@ -269,7 +269,7 @@ static bool has_come_twice(const struct sim_world *w, const struct sim_note *g)
 }
 
 /* The MTA has noted that it sent the first copy to a neighbour in its domain without a trace, and
- * takes the second for the first that has come round (mta/routing/hidden_loops.c). */
+ * takes the second for the first that has come round (mta/loops/hidden_loops.c). */
 static bool is_copy_like_a_loop(const struct sim_world *w, const struct sim_note *g)
 {
     return has_come_twice(w, g) && g->speaks_1984 && sim_has_second_copy(w, g->id);

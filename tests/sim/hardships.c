@@ -286,8 +286,10 @@ static void make_circle(struct making *m, int robot)
 static void make_list_circle(struct making *m, int robot)
 {
     const int node = (int)of_robot(m, robot, "a");
+    struct sim_entry *circle = add(m, 0, "list-circle", node);
 
-    *sim_arg(add(m, 0, "list-circle", node), "robot") = robot;
+    *sim_arg(circle, "robot") = robot;
+    *sim_arg(circle, "repeats") = sim_rng_percent(&m->rng, 50) ? between(m, 6, 9) : 0;
     for (int n = between(m, 1, 3); n; n--) {
         const bool is_from_robot = sim_rng_percent(&m->rng, 50);
         const int from = is_from_robot ? SIM_ROBOT_NODE + robot : any_node(m);

@@ -20,6 +20,7 @@ enum sim_seen {
     SIM_REROUTED,        /* away from the peer */
     SIM_CANNOT_ASK,      /* the peer, whether it has a copy in doubt */
     SIM_HELD_BY_RULE,    /* for some of its recipients */
+    SIM_CIRCLING,        /* its content has come back too often */
     SIM_CONVERTED,       /* for the peer; logged when the peer has confirmed it */
     SIM_DUPLICATE,       /* dropped as one */
     SIM_SERVED,          /* the recipient: delivered to, or a probe answered */

@@ -506,6 +506,7 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
 
     if (l->state == SIM_REFUSED && has_traces(l))
         sim_violated(w, "refused-is-gone", l->serial, "it was refused, and is there all the same");
+    sim_circle_judge(w, l);
     if (l->state == SIM_SUBMITTING)
         sim_violated(w, "answered", l->serial, "its submission was never answered");
     if (sim_lists_reach(w->plan, l->entry, NULL, NULL).lists) {

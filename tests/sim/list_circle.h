@@ -8,6 +8,9 @@
  *     1000 send node=2 size=500 to=155            a user of an MTA starts the circle
  *     2000 send node=51 from=55 size=500 to=155   the robot's U0 has written to the robot's list
  *
+ * With repeats=N, a letter from the robot's U0 is a bulletin instead: it never comes back, but its
+ * author sends the same content N more times.
+ *
  * The content of such a letter is an IPM of the planned size, whose heading names the author. */
 #pragma once
 

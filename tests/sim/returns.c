@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "returns.h"
 
+#include "cause.h"
 #include "list_circle.h"
+#include "mts/report.h"
 #include "world.h"
 
 #include <string.h>
 
 /* The letter that begins it, four that are let pass, and one more if two members of a cluster count
  * at once. The re-encoding of a long content adds one round. */
-enum { ROUNDS = 6 };
+enum { ROUNDS = 6, RETURNS = 4 };
 
 static const struct sim_entry *find(const struct sim_plan *plan, const char *kind, int node)
 {
@@ -75,13 +77,41 @@ bool sim_is_round(const struct sim_letter *l)
     return l->entry->to_count == 1 && (user == SIM_CIRCLE_USER || user == SIM_LIST_CIRCLE_USER);
 }
 
+/* Returns how often the author repeats the letter's content; 0 if it goes round a circle. */
+static unsigned repeats_of(const struct sim_world *w, const struct sim_letter *l)
+{
+    const struct sim_entry *circle = find(w->plan, "list-circle", l->entry->to[0] / 100);
+    const bool is_from_robot = sim_get(l->entry, "node") > SIM_ROBOT_NODE;
+
+    if (!circle || !sim_is_in_list_circle(l) || !is_from_robot || sim_get(l->entry, "from") != 0)
+        return 0;
+    return (unsigned)sim_get(circle, "repeats");
+}
+
+static bool was_seen(const struct sim_world *w, const struct sim_letter *l, enum sim_seen seen)
+{
+    SIM_NOTES(n, w)
+    {
+        if (n->seen == seen && n->id == sim_letter_id(l))
+            return true;
+    }
+    return false;
+}
+
+static bool was_held(const struct sim_world *w, const struct sim_letter *l)
+{
+    return was_seen(w, l, SIM_CIRCLING) && was_seen(w, l, SIM_HELD_BY_RULE);
+}
+
 void sim_circle_turn(struct sim_robot *r, const struct sim_letter *before)
 {
     const bool is_long = sim_list_circle_is_long(r->world, before);
-    const unsigned rounds = is_long ? ROUNDS + 1 : ROUNDS;
+    const unsigned rounds = is_long ? ROUNDS + 1 : ROUNDS, repeats = repeats_of(r->world, before);
     struct sim_letter *l;
 
-    if (before->round + 1 > rounds) {
+    if (repeats ? before->round >= repeats : was_held(r->world, before))
+        return;
+    if (!repeats && before->round + 1 > rounds) {
         sim_violated(r->world, "circle-ends", before->serial, "%s gets it for the %u. time",
                      r->name, before->round + 1);
         return;
@@ -93,9 +123,76 @@ void sim_circle_turn(struct sim_robot *r, const struct sim_letter *before)
         .kind = before->entry->kind, .to = {before->entry->to[0]}, .to_count = 1};
     l->entry = &l->unplanned;
     *sim_arg(&l->unplanned, "node") = SIM_ROBOT_NODE + r->number;
-    *sim_arg(&l->unplanned, "from") = before->entry->to[0] % 100;
+    *sim_arg(&l->unplanned, "from") = repeats ? 0 : before->entry->to[0] % 100;
     *sim_arg(&l->unplanned, "size") = sim_get(before->entry, "size");
     if (sim_is_in_list_circle(before) && (!is_long || before->round == 0))
         *sim_arg(&l->unplanned, "size") += SIM_LIST_CIRCLE_GROWTH;
     sim_robot_send(r, l);
+}
+
+/* ---- judging --------------------------------------------------------------------------------- */
+
+/* The letters that have one content. */
+struct circle {
+    unsigned returns, held;
+    const struct sim_letter *last;
+};
+
+static struct circle circle_of(const struct sim_world *w, const struct sim_letter *l)
+{
+    struct circle circle = {.last = l};
+
+    for (size_t i = 0; i < w->ledger.count; i++) {
+        const struct sim_letter *other = w->ledger.letter[i];
+
+        if (other->content != l->content)
+            continue;
+        circle.returns += other->round > 0;
+        circle.held += was_held(w, other);
+        if (other->round > circle.last->round)
+            circle.last = other;
+    }
+    return circle;
+}
+
+static bool has_bounced_as_loop(const struct sim_world *w, const struct sim_letter *l)
+{
+    SIM_NOTES(n, w)
+    {
+        const bool is_loop =
+            n->diagnostic == MTS_LOOP_DETECTED || n->diagnostic == MTS_REDIRECTION_LOOP_DETECTED;
+
+        if (n->seen == SIM_GIVEN_UP && n->id == sim_letter_id(l) && is_loop)
+            return true;
+    }
+    return false;
+}
+
+/* Like any other letter, a round may expire or be deleted. */
+static bool was_interrupted(const struct sim_world *w, const struct sim_letter *l)
+{
+    return l->state != SIM_ACCEPTED || l->steered[0].deleted || was_seen(w, l, SIM_GIVEN_UP);
+}
+
+void sim_circle_judge(struct sim_world *w, const struct sim_letter *l)
+{
+    struct circle circle;
+
+    if (!sim_is_round(l) || repeats_of(w, l)) {
+        if (was_seen(w, l, SIM_CIRCLING))
+            sim_violated(w, "only-circles", l->serial, "it never came back, but counts as a loop");
+        return;
+    }
+    circle = circle_of(w, l);
+    if (was_seen(w, l, SIM_CIRCLING) && (l->round == 0 || circle.returns <= RETURNS))
+        sim_violated(w, "only-circles", l->serial, "it counts as a loop after %u returns",
+                     circle.returns);
+    if (l->round > 0 && has_bounced_as_loop(w, l))
+        sim_violated(w, "circle-held", l->serial, "it has bounced as a loop");
+    if (l != circle.last)
+        return;
+    /* A robot that gets a round twice, in other octets, starts a second circle. */
+    if (circle.held > 1 + circle.returns - l->round || (!circle.held && !was_interrupted(w, l)))
+        sim_violated(w, "circle-held", l->serial, "its circle has ended with %u held copies",
+                     circle.held);
 }

@@ -26,5 +26,8 @@ void sim_returns_put(const struct sim_plan *plan, int node, struct buf *out);
 int sim_returns_lead(const struct sim_plan *plan, int recipient);
 /* Does the letter go round a circle, so that nobody gets it? */
 bool sim_is_round(const struct sim_letter *letter);
-/* A robot has taken such a letter. */
+/* A robot has taken such a letter. It sends nothing back for one that has been held and released,
+ * because by then its operator has removed the cause. */
 void sim_circle_turn(struct sim_robot *robot, const struct sim_letter *letter);
+/* Checks that a circle has ended with one held copy, and that no other letter was taken for one. */
+void sim_circle_judge(struct sim_world *world, const struct sim_letter *letter);

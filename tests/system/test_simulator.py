@@ -138,7 +138,7 @@ def test_dense_plans_always_have_the_services():
     ('damage', r' 20101 .* is held'),
     ('team', r'redirected from /S=U52.* to /S=U51'),
     ('circle', r' 20306 '),
-    ('list-circle', r' 20306 .* by /S=U55'),
+    ('list-circle', r' 20306 .* for /S=U55'),
     ('redirection', r'to /S=U54/PRMD=R.* sent to R'),
     ('label', r'refuses so many labelled'),
     ('choking', r'hangs up in what is longer'),

@@ -3,12 +3,10 @@
 "ring" has one member, in Rome. Each content has gone to that list:
 
     renamed    Carl sent it from Paris. A list in Rome has returned it under its own name.
-    same-name  Carl sent it from Paris. Rome has returned it under his name.
-    bulletin   Carl sent it twice from Paris, so it may also arrive from Rome any number of times.
-    doubtful   A list in Paris keeps sending it in Carl's name, which may be a loop through a third site.
+    bulletin   Carl keeps sending it from Paris.
     ended      Like the first, but x400d has ended the loop, and has raised the alert.
 
-The loops that are still running have one round left before x400d ends or reports them."""
+The loop that is still running has one round left before x400d ends it."""
 import contextlib
 import uuid
 
@@ -23,8 +21,7 @@ LONDON, PARIS, ROME = store.places()
 RING, CARL = LONDON.user('ring'), PARIS.user('carl')
 RETURNS = 4  # x400d forwards this many returns of a content.
 # For each content, the neighbour from which it keeps arriving, and its originator there.
-ROUNDS = {'renamed': (ROME, ROME.user('list')), 'same-name': (ROME, CARL), 'bulletin': (ROME, CARL),
-          'doubtful': (PARIS, PARIS.user('list')), 'ended': (ROME, ROME.user('list'))}
+ROUNDS = {'renamed': (ROME, ROME.user('list')), 'bulletin': (PARIS, CARL), 'ended': (ROME, ROME.user('list'))}
 
 
 def is_forwarded(mta, name, neighbour, originator):
@@ -37,7 +34,7 @@ def is_forwarded(mta, name, neighbour, originator):
         client.bind(neighbour.name, neighbour.password)
         client.transfer(tlv(apdu.MESSAGE, envelope, tlv(0x04, content)))
         client.release()
-    return any(local_id in item['mts-id'] for item in mta.queue())
+    return any(local_id in item['mts-id'] and item['state'] != 'held' for item in mta.queue())
 
 
 def go_round(mta, name, count):
@@ -48,10 +45,9 @@ def go_round(mta, name, count):
 def record(world, out):
     mta = world.mta(LONDON, site(LONDON, [PARIS, ROME], stack={'port': 0})).start()
     mta.ctl('add', 'list', 'ring', '--address', RING, '--member', ROME.user('list'))
-    for name in 'renamed', 'same-name', 'bulletin', 'bulletin', 'ended':
+    for name in 'renamed', 'bulletin', 'bulletin', 'ended':
         assert is_forwarded(mta, name, PARIS, CARL)
-    assert all(go_round(mta, 'doubtful', 1))
-    for name in 'renamed', 'same-name', 'doubtful', 'ended':
+    for name in 'renamed', 'ended':
         assert all(go_round(mta, name, RETURNS - 1))
     assert go_round(mta, 'ended', 2) == [True, False]
     [alert] = wait_for(lambda: store.open_alerts(mta, 'mail-loop'), 'the alert')

@@ -12,9 +12,9 @@
 #include "mta/decide/mail_rules.h"
 #include "mta/decide/trace_loop.h"
 #include "mta/dedup/dedup.h"
+#include "mta/loops/hidden_loops.h"
 #include "mta/report/report.h"
 #include "mta/routing/admission.h"
-#include "mta/routing/hidden_loops.h"
 #include "mta/routing/name_owner.h"
 #include "mta/routing/routing.h"
 
@@ -157,9 +157,12 @@ static bool try_delivery(struct mta_work *w, uint32_t i, const struct conf_objec
 static void deliver(struct mta_work *w, uint32_t i, const struct conf_object *mailbox,
                     const struct mta_verdict *screened)
 {
+    const bool is_copied = screened->keeps && w->kind == STORE_MESSAGE;
     struct mta_verdict v = {.delivered = true};
 
-    if (try_delivery(w, i, mailbox, &v) && screened->keeps && w->kind == STORE_MESSAGE) {
+    if (is_copied && !has_message(w, i, mailbox->dn) && mta_is_in_circle(w, i, false)) {
+        mta_end_circle(w, i);
+    } else if (try_delivery(w, i, mailbox, &v) && is_copied) {
         mta_dedup_note_kept(w, i, mailbox->dn);
         mta_redirect_copy(w, i, screened->deputy);
     } else if (!v.delivered) {
@@ -440,6 +443,8 @@ static void decide_some(struct mta_work *w)
             w->counters->recipients_in++;
         if (w->decide.refusal)
             refuse_recipient(w, w->decide.decided, w->decide.refusal);
+        else if (w->decide.is_circling_copy)
+            mta_end_circle(w, w->decide.decided);
         else if (w->decide.excused && !w->decide.excused[w->decide.decided])
             mta_fail_recipient(
                 w, w->decide.decided, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,

@@ -24,9 +24,18 @@ void mta_decide_recipient(struct mta_work *work, uint32_t recipient);
 int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envelope,
                        unsigned actions, const struct mta_redirectors *redirectors);
 /* Like mta_decide_further(), for the extra copy sent to a forwarding recipient (redirect.h) or, if
- * `rule` is not NULL, to the target of that mail rule. */
+ * `rule` is not NULL, to the target of that mail rule. A copy that is circling is stopped by
+ * mta_end_circle(). */
 int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope,
-                             const struct conf_object *rule);
+                             const struct conf_object *rule, bool is_circling);
+
+/* ---- circle.c -------------------------------------------------------------------------------- */
+
+/* Counts a recipient that is about to be expanded, redirected or copied. If its content has come
+ * back too often, logs this and returns true; the caller must then call mta_end_circle(). */
+bool mta_is_in_circle(struct mta_work *work, uint32_t recipient, bool is_for_rule_copy);
+/* Holds the recipient. Distress traffic is failed instead. */
+void mta_end_circle(struct mta_work *work, uint32_t recipient);
 
 /* ---- borrowed_names.c ------------------------------------------------------------------------ */
 

@@ -5,7 +5,6 @@
  * get the message another way are left out. A probe is answered for the list itself. */
 #include "mta/dedup/claim.h"
 #include "mta/retain/track.h"
-#include "mta/routing/resubmission_loops.h"
 #include "mta/work/derive.h"
 
 #include "conf/directory/rules/rules.h"
@@ -453,9 +452,8 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
             refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, MTA_TO_AN_EMPTY_LIST);
         else if (w->kind == STORE_PROBE)
             answer_probe(w, i, list);
-        else if (mta_resubmission_ends_loop(w, i))
-            mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
-                               MTA_KEEPS_COMING_BACK);
+        else if (mta_is_in_circle(w, i, false))
+            mta_end_circle(w, i);
         else
             take(w, &x, history);
     }

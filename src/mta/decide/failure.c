@@ -6,17 +6,17 @@
 #include "mta/decide/decide.h"
 #include "mta/decide/redirect.h"
 #include "mta/dedup/dedup.h"
+#include "mta/loops/hidden_loops.h"
+#include "mta/loops/loops.h"
 #include "mta/report/report.h"
 #include "mta/retain/track.h"
-#include "mta/routing/hidden_loops.h"
-#include "mta/routing/resubmission_loops.h"
 #include "mts/recipient_outcome.h"
 
 static void report(struct mta_work *w, const struct mts_outcome *failure)
 {
     const uint32_t recipient = (uint32_t)failure->recipient;
 
-    if (mta_resubmission_withholds_report(w, recipient))
+    if (mta_loop_withholds_report(w, recipient))
         mta_dead_letter(w, recipient,
                         "this failure has already been reported to the list several times");
     else

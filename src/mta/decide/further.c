@@ -19,6 +19,7 @@ struct further {
     struct slice stored;
     const struct mta_redirectors *redirectors;
     bool is_courtesy_copy;
+    bool is_circling_copy;
     bool stems_from_rule_copy; /* The root, which runs all courtesy copies, does not know this. */
     const char *submitter;     /* for the copy of a mail rule, which is tracked as a new message */
     int64_t borrowed;
@@ -38,6 +39,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
     memcpy(w->digest, parent->digest, sizeof(w->digest));
     w->stored = f->stored;
     w->routing.redirectors = f->redirectors;
+    w->decide.is_circling_copy = f->is_circling_copy;
     error = mta_work_decode(w, NULL);
     if (error)
         return error;
@@ -133,7 +135,7 @@ static int keep_redirectors(const struct mta_redirectors *from, struct arena *ar
  * that the originator has requested of another list would be lost. So these copies come last in
  * the whole transaction. */
 int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope,
-                             const struct conf_object *rule)
+                             const struct conf_object *rule, bool is_circling)
 {
     struct mta_work *root = parent->root;
     struct further *f;
@@ -148,6 +150,7 @@ int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope 
     if (rule && !f->submitter)
         return parent->error = X4_ENOMEM;
     f->is_courtesy_copy = true;
+    f->is_circling_copy = is_circling;
     f->stems_from_rule_copy = mta_is_rule_copy(parent);
     mta_work_postpone_task(root, &f->task);
     return X4_OK;

@@ -20,6 +20,8 @@
 #include "mta/routing/rule_search.h"
 #include "mta/work/rule_matches.h"
 
+#include <stdio.h>
+
 /* Checks the result of an allocation. A work that has failed goes on with an empty text. */
 static const char *checked(struct mta_work *w, const char *text)
 {
@@ -131,13 +133,12 @@ static struct mta_rule_hold *find_or_add_hold(struct mta_work *w, const struct c
     return hold;
 }
 
-static bool needs_hold(struct mta_work *w, const struct conf_rule *rule, struct arena *scratch)
+bool mta_mail_rules_was_released(struct mta_work *w, const char *name)
 {
-    const char *entry = checked(w, arena_printf(scratch, "\n%s\n", lasting_name(w, rule)));
+    char entry[CONF_DN_MAX + sizeof("\n\n")];
 
-    if (w->error || w->kind == STORE_PROBE)
-        return false;
-    return !slice_find(history_of(w)->released_from, slice_str(entry));
+    snprintf(entry, sizeof(entry), "\n%s\n", name);
+    return slice_find(history_of(w)->released_from, slice_str(entry));
 }
 
 /* A copy that returns to a list over 1984 P1 looks like a duplicate, but the list may have to
@@ -209,6 +210,15 @@ void mta_mail_rules_enqueue_held(struct mta_work *w)
     w->decide.holds = NULL;
 }
 
+/* The item is made at once, because a queued item's redirection has no later step that would. */
+void mta_mail_rules_hold_loop(struct mta_work *w, uint32_t recipient)
+{
+    enqueue_hold(w, &(struct mta_rule_hold){.dn = MTA_LOOP_HOLD,
+                                            .lasting_name = MTA_LOOP_HOLD,
+                                            .recipients = &recipient,
+                                            .count = 1});
+}
+
 /* ---- rejecting and redirecting --------------------------------------------------------------- */
 
 /* The action itself deals with a duplicate, which must only not be tracked and counted again. */
@@ -255,8 +265,7 @@ static void redirect_recipient(struct mta_work *w, uint32_t i, const struct conf
 /* ---- the list of rules ----------------------------------------------------------------------- */
 
 /* Returns true if the rule has dealt with the recipient, so that no further rule is tested. */
-static bool carry_out(struct mta_work *w, uint32_t i, const struct conf_rule *rule,
-                      struct arena *scratch)
+static bool carry_out(struct mta_work *w, uint32_t i, const struct conf_rule *rule)
 {
     switch (rule->action) {
     case CONF_COPY: mta_rule_copy(w, i, rule); return false;
@@ -264,7 +273,7 @@ static bool carry_out(struct mta_work *w, uint32_t i, const struct conf_rule *ru
     case CONF_REDIRECT: redirect_recipient(w, i, rule); return true;
     case CONF_HOLD: break;
     }
-    if (!needs_hold(w, rule, scratch))
+    if (w->kind == STORE_PROBE || mta_mail_rules_was_released(w, lasting_name(w, rule)))
         return false;
     hold_recipient(w, i, rule);
     return true;
@@ -302,7 +311,7 @@ static bool apply_rules(struct mta_work *w, uint32_t i, struct mta_destination *
     bool is_settled = false;
 
     while (!is_settled && (rule = mta_rule_search_next(&search)))
-        is_settled = carry_out(w, i, rule, scratch);
+        is_settled = carry_out(w, i, rule);
     if (search.skipped && !is_settled)
         track_skipped(w, i, search.skipped);
     if (search.mail.error)

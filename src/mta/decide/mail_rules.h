@@ -9,6 +9,9 @@
 #include "mta/routing/rule_search.h"
 #include "mta/work/work.h"
 
+/* The name under which looping mail is held. It is no DN, so no configured rule has it. */
+#define MTA_LOOP_HOLD "mail-loop"
+
 /* Returns true if a rule has rejected, held or redirected the recipient, or the work has failed. */
 bool mta_mail_rules_apply(struct mta_work *work, uint32_t recipient,
                           struct mta_destination *destination);
@@ -17,6 +20,10 @@ void mta_mail_rules_enqueue_held(struct mta_work *work);
 /* If a rule has held the work's item, records that this rule must now let it pass, and returns
  * true. */
 bool mta_mail_rules_release(struct mta_work *work);
+/* Holds the recipient as a rule with the name MTA_LOOP_HOLD would. */
+void mta_mail_rules_hold_loop(struct mta_work *work, uint32_t recipient);
+/* Returns true if an operator has released the message from the rule with this lasting name. */
+bool mta_mail_rules_was_released(struct mta_work *work, const char *name);
 /* Returns true for a copy that one of our rules has made, and for messages derived from it. */
 bool mta_is_rule_copy(const struct mta_work *work);
 /* Returns true for a distress message or its acknowledgement. The sender decides what is distress,

@@ -18,8 +18,8 @@
 #include "conf/directory/former_names.h"
 #include "ipm/open/open.h"
 #include "mta/decide/decide.h"
+#include "mta/loops/fingerprint.h"
 #include "mta/retain/track.h"
-#include "mta/routing/fingerprint.h"
 #include "mta/routing/former_holder.h"
 #include "mta/routing/name_owner.h"
 

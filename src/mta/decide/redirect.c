@@ -7,9 +7,9 @@
 #include "mta/decide/list_loop.h"
 #include "mta/dedup/claim.h"
 #include "mta/dedup/dedup.h"
+#include "mta/loops/loops.h"
 #include "mta/retain/track.h"
 #include "mta/routing/resolve.h"
-#include "mta/routing/resubmission_loops.h"
 #include "mta/work/derive.h"
 #include "mts/amend.h"
 
@@ -67,7 +67,7 @@ static int derive(struct mta_work *w, const struct mta_redirected *batch, struct
         return mta_decide_further(w, &env, MTS_REDIRECTED, w->routing.redirectors);
     if (ber_bit(&env.indicators, MTS_CONTENT_RETURN_REQUEST))
         env.indicators = (struct ber_bits){.octets = slice_make(&without_return, 1)};
-    return mta_decide_courtesy_copy(w, &env, NULL);
+    return mta_decide_courtesy_copy(w, &env, NULL, false);
 }
 
 static struct mta_redirected **open_batch(struct mta_work *w, bool are_copies)
@@ -326,7 +326,7 @@ static bool is_back_with_new_trace(struct mta_work *w, uint32_t i)
     const struct mts_envelope *env = mta_work_envelope(w);
 
     return !mts_trace_begins_with(&env->trace, &env->identifier.gdi) &&
-           mta_resubmission_has_returned(w) && !was_redirected(w, i);
+           mta_circle_has_left_by_source(w) && !was_redirected(w, i);
 }
 
 /* A recipient that looks like a duplicate or a loop may be a member's copy that has come back, if
@@ -351,6 +351,7 @@ static bool may_be_back(struct mta_work *w, const struct redirection *r)
            (route.to_1984 || !start.passage || !mta_claim_is_stored(w, start));
 }
 
+/* REDIRECTED also means that the recipient was held, or has ended as a duplicate. */
 static enum result redirect(struct mta_work *w, struct redirection r)
 {
     enum result result = REDIRECTED;
@@ -362,8 +363,8 @@ static enum result redirect(struct mta_work *w, struct redirection r)
         result = LOOPS;
         log_redirection(w, &r, result);
     } else if (!error && mta_dedup_may_deliver(w, r.recipient)) {
-        if (mta_resubmission_ends_loop(w, r.recipient))
-            result = LOOPS;
+        if (mta_is_in_circle(w, r.recipient, false))
+            mta_end_circle(w, r.recipient);
         else
             error = rename_recipient(w, &r);
     } else if (!error && is_back_with_new_trace(w, r.recipient)) {
@@ -428,8 +429,6 @@ void mta_redirect_copy(struct mta_work *w, uint32_t i, const char *deputy)
     else if (!error && is_circle(w, &r))
         withhold_copy(
             w, i, "forwarding would cause a loop, or the message was redirected too many times");
-    else if (!error && mta_resubmission_ends_loop(w, i))
-        withhold_copy(w, i, MTA_KEEPS_COMING_BACK);
     else if (error || (error = add_renamed(w, &r)))
         withhold_copy(w, i, NO_ROOM);
     else

@@ -15,7 +15,6 @@
 #include "mta/dedup/claim.h"
 #include "mta/report/report.h"
 #include "mta/retain/track.h"
-#include "mta/routing/resubmission_loops.h"
 #include "mta/work/rule_matches.h"
 #include "mts/amend.h"
 #include "mts/copy_identifier.h"
@@ -102,7 +101,7 @@ static int send_copy(struct mta_work *w, uint32_t i, const struct conf_rule *rul
     if (!error)
         error = mta_new_copy_identifier(w->mta, w->arena, &envelope.identifier);
     if (!error)
-        error = mta_decide_courtesy_copy(w, &envelope, rule->object);
+        error = mta_decide_courtesy_copy(w, &envelope, rule->object, mta_is_in_circle(w, i, true));
     if (error == X4_ENOMEM)
         w->error = error;
     if (error)
@@ -131,8 +130,6 @@ void mta_rule_copy(struct mta_work *w, uint32_t i, const struct conf_rule *rule)
         return;
     if (mta_redirect_is_prohibited(w))
         withhold_copy(w, rule, "the originator has prohibited redirection");
-    else if (mta_resubmission_ends_copy_loop(w, i))
-        withhold_copy(w, rule, MTA_KEEPS_COMING_BACK);
     else if (send_copy(w, i, rule) != X4_OK)
         withhold_copy(w, rule, "the envelope or its trace would be too large");
 }

@@ -9,7 +9,7 @@
 
 /* Leaving out the times is safe only if the object cannot be in a loop. Its trace must begin in the
  * domain that made its identifier, which shows that nobody has started the trace afresh. And the
- * trace must not contain our domain, within which a loop can be hidden (routing/hidden_loops.c). */
+ * trace must not contain our domain, within which a loop can be hidden (loops/hidden_loops.c). */
 static bool is_new_to_our_domain(const struct mta_work *w, const struct ber_list *trace,
                                  const struct mts_identifier *identifier)
 {

@@ -7,8 +7,8 @@
 
 #include "mta/convert/extension_encoding.h"
 #include "mta/dedup/dedup.h"
+#include "mta/loops/hidden_loops.h"
 #include "mta/report/report.h"
-#include "mta/routing/hidden_loops.h"
 #include "mta/routing/routing.h"
 #include "mts/copy_identifier.h"
 

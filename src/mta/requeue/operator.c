@@ -6,10 +6,10 @@
 
 #include "mta/convert/rules.h"
 #include "mta/dedup/resend.h"
+#include "mta/loops/hidden_loops.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"
 #include "mta/routing/former_holder.h"
-#include "mta/routing/hidden_loops.h"
 #include "mta/routing/routing.h"
 
 #include <stdlib.h>

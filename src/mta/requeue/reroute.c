@@ -8,12 +8,12 @@
 #include "mta/decide/decide.h"
 #include "mta/decide/mail_rules.h"
 #include "mta/dedup/dedup.h"
+#include "mta/loops/hidden_loops.h"
 #include "mta/report/report.h"
 #include "mta/requeue/batch.h"
 #include "mta/requeue/diversion.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"
-#include "mta/routing/hidden_loops.h"
 #include "mta/routing/routing.h"
 
 #include <stdio.h>

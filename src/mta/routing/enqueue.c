@@ -4,8 +4,8 @@
  * same queue inherits its attempts and the rest of its state. */
 #include "mta/convert/rules.h"
 #include "mta/dedup/resend.h"
-#include "mta/routing/hidden_loops.h"
-#include "mta/routing/resubmission_loops.h"
+#include "mta/loops/hidden_loops.h"
+#include "mta/loops/loops.h"
 #include "mta/routing/routing.h"
 #include "mta/routing/swim_targets.h"
 #include "mta/spool/send_clearance.h"
@@ -254,7 +254,7 @@ void mta_enqueue_groups(struct mta_work *w)
         } else if (g->count) {
             enqueue_part(w, g, 0, g->count);
         }
-        mta_resubmission_note_exit(w, g->queue);
+        mta_circle_note_exit(w, g->queue);
     }
 }
 

@@ -4,8 +4,7 @@
  * settings that are not yet active. */
 #pragma once
 
-#include "mta/config/next_hop.h"
-#include "mta/queue/queue.h"
+#include "mta/queue/route.h"
 #include "mta/work/parts.h"
 
 struct mta_redirectors;
@@ -37,28 +36,6 @@ struct mta_route_query {
     const struct mta_tried *tried; /* routes to exclude, or NULL */
     struct buf *considered;        /* collects each struct mta_hop_candidate tried; may be NULL */
     int64_t at_ms;                 /* selects the edition of the AFTN tables; 0: now */
-};
-
-/* Why there is no route. If several reasons apply, the last one listed is reported. */
-enum mta_no_route {
-    MTA_ROUTE_FOUND,      /* a route was found */
-    MTA_ROUTE_UNKNOWN,    /* no address space matches */
-    MTA_ROUTE_NOT_SHARED, /* the address is in our mailboxes' address space, but is unassigned */
-    MTA_ROUTE_NOT_HERE,   /* the address is in our own domain, and the only route leads back */
-    MTA_ROUTE_BACK,       /* the address is in another domain, and the only route leads back */
-    MTA_ROUTE_NO_ADDRESS, /* the recipient has only a directory name */
-    MTA_ROUTE_RESTRICTED, /* the sender may not use any remaining connector */
-    MTA_ROUTE_TOO_LONG,   /* the content is too large for every remaining connector (R2.11) */
-    MTA_ROUTE_1984,       /* all remaining connectors need 1984 P1; cannot downgrade (R9.4) */
-    MTA_ROUTE_LABEL,      /* every remaining connector would drop the security label */
-    MTA_ROUTE_NOMEM,      /* out of memory */
-};
-
-struct mta_route {
-    struct mta_queue *queue; /* NULL: there is no route */
-    enum mta_no_route why;   /* why there is no route */
-    bool to_1984;            /* as in struct mta_next_hop */
-    enum mta_trace_visibility trace;
 };
 
 /* Sets *unassigned if the address is in the address space of our mailboxes, but no mailbox has it.

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Chooses the connector for each non-local recipient (routes.h, the file to read first), detects
- * loops that the trace does not show (hidden_loops.h, resubmission_loops.h), and creates the queue
- * items.
+/* Chooses the connector for each non-local recipient (routes.h, the file to read first), and
+ * creates the queue items.
  *
  * Routing never fails or delivers a recipient: it reports why there is no route, and the caller
  * decides what to do. Recipients with the same route are grouped, and each group becomes one item

@@ -10,8 +10,8 @@
 #include "mta/core/clock.h"
 #include "mta/decide/decide.h"
 #include "mta/dedup/dedup.h"
+#include "mta/loops/hidden_loops.h"
 #include "mta/requeue/item_decision.h"
-#include "mta/routing/hidden_loops.h"
 #include "mta/routing/routing.h"
 #include "mta/send/send.h"
 
@@ -277,7 +277,7 @@ static bool decide_passages(struct mta_work *w, const struct mta_command *comman
     return true;
 }
 
-/* To detect loops, a transfer is recorded as a claim (routing/hidden_loops.h), normally when it is
+/* To detect loops, a transfer is recorded as a claim (loops/hidden_loops.h), normally when it is
  * routed. It needs one now, durable before the first octet is sent, if its content is converted. It
  * also needs one if the connector sent the trace when the item was routed and this association does
  * not, because the peer has opened it in another mode or the configuration has changed. A loop may

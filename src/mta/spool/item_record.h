@@ -9,7 +9,7 @@
 #include "store/txn.h"
 
 /* Whether the store has a record (claim) that the item was sent to its next hop. These records
- * detect loops that the trace does not show; see routing/hidden_loops.c. */
+ * detect loops that the trace does not show; see loops/hidden_loops.c. */
 enum mta_passage {
     MTA_PASSAGE_OPEN,    /* not recorded */
     MTA_PASSAGE_CLAIMED, /* recorded */

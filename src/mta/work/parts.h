@@ -55,7 +55,6 @@ struct mta_work_routing {
     const char *source;                        /* cached result of mta_current_source(), or NULL */
     const struct mta_redirectors *redirectors; /* see restrictions.h; or NULL */
     const struct mta_fingerprint *fingerprint; /* in the root: see mta_fingerprint_of() */
-    bool is_counting_copies;                   /* see resubmission_loops.c */
 };
 
 /* State for report/: the recipients whose final outcome must be reported. */
@@ -77,6 +76,7 @@ struct mta_work_decide {
     struct mta_redirected *redirected; /* the task that collects further redirections, or NULL */
     struct mta_redirected *copied;     /* the task that collects forwarded copies, or NULL */
     struct mta_rule_hold *holds;       /* the recipients that mail rules hold, or NULL */
+    bool is_circling_copy;             /* a mail rule's copy that must not be passed on */
     bool is_rejecting_by_rule; /* the current recipient fails on purpose, and raises no alert */
     const char *trace_start;   /* see redirect.c; NULL: there is none */
     bool has_trace_start;      /* trace_start has been computed */

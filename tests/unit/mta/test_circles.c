@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Slow circles through a neighbour that renews identifier and trace, and bulletins, which look much
  * the same. Ann's deputy is in Berlin. */
+#include "cached.h"
 #include "fixture.h"
 
 #include "base/error.h"
+#include "mta/core/state.h"
+#include "mta/requeue/requeue.h"
 #include "mts/amend.h"
 
 #include <setjmp.h>
@@ -20,6 +23,7 @@ static struct {
     unsigned filler_lines; /* these precede the text */
     const char *local;     /* of a foreign MTS identifier; NULL: a new one each time */
     bool is_reencoded;     /* each copy has one segment more than the last */
+    bool is_resubmitted;   /* Bob's name is used in another domain than his */
     int64_t defer_ms;      /* applies to local submissions */
 } content;
 
@@ -79,34 +83,65 @@ static void allow_any_originator(struct bench *b, const char *connector)
     bench_change(b, connector, "{\"originators\": [\"*\"]}");
 }
 
-/* from NULL: it is submitted here. False: it is refused. */
+/* Changes the domain of the MTS identifier, which precedes its local part. */
+static struct slice in_another_domain(struct bench *b, struct slice apdu)
+{
+    const struct slice changed = arena_dup(&b->arena, apdu);
+    const struct slice local = bench_decode(b, changed)->message.envelope.identifier.local;
+    const uint8_t *found = slice_find(changed, local);
+
+    assert_memory_equal(found - 8, "BISTRO", 6);
+    ((uint8_t *)(uintptr_t)found)[-8] = 'R';
+    return changed;
+}
+
+/* from NULL: it is submitted here. False: it is held. */
 static bool passes(struct bench *b, const char *from, const char *originator, int64_t later_ms)
 {
     struct letter letter = {.originator = originator, .recipients = {ANN}, .local = content.local};
-    const uint64_t loops = mta_counters(b->mta)->loops;
+    const size_t held = b->mta->deferred->held_count;
+    const uint64_t bounced = mta_counters(b->mta)->non_delivered;
 
     bench_skip(b, later_ms);
     bench_settle(b);
     if (from) {
-        assert_int_equal(bench_receive(b, from, bench_foreign(b, &letter, next_content())), X4_OK);
+        struct slice apdu = bench_foreign(b, &letter, next_content());
+
+        /* All else is submitted in Bob's domain. */
+        if (content.is_resubmitted && strcmp(originator, BOB) == 0)
+            apdu = in_another_domain(b, apdu);
+        assert_int_equal(bench_receive(b, from, apdu), X4_OK);
     } else {
         letter.deferred_ms = content.defer_ms ? mta_wall(b->mta) + content.defer_ms : 0;
         bench_submit(b, &letter, next_content());
         bench_advance(b, content.defer_ms);
     }
     bench_settle(b);
-    if (mta_counters(b->mta)->loops > loops)
+    assert_int_equal(mta_counters(b->mta)->non_delivered, bounced);
+    if (b->mta->deferred->held_count > held) {
+        assert_int_equal(bench_queued(b, TO_BERLIN), 0);
         return false;
+    }
     assert_true(slice_present(bench_send(b, TO_BERLIN)));
     return true;
 }
 
-static int rounds(struct bench *b, const char *from, const char *originator, int64_t each_ms)
+static int repetitions(struct bench *b, const char *from, const char *originator, int64_t each_ms)
 {
     int n = 0;
 
     while (n < MANY && passes(b, from, originator, each_ms))
         n++;
+    return n;
+}
+
+static int rounds(struct bench *b, const char *from, const char *originator, int64_t each_ms)
+{
+    int n;
+
+    content.is_resubmitted = true;
+    n = repetitions(b, from, originator, each_ms);
+    content.is_resubmitted = false;
     return n;
 }
 
@@ -139,7 +174,8 @@ static void a_reencoded_circle_ends_wherever_it_starts(void **state)
         {JIM, TO_BERLIN, EVA, TO_BERLIN, EVA}, {BOB, TO_BERLIN, EVA, TO_BERLIN, EVA},
         {BOB, TO_BERLIN, BOB, TO_BERLIN, EVA}, {BOB, TO_PARIS, BOB, TO_BERLIN, EVA},
         {BOB, TO_PARIS, BOB, TO_BERLIN, BOB},  {BOB, TO_PARIS, BOB, TO_PARIS, EVA},
-        {JIM, TO_BERLIN, JIM, TO_BERLIN, JIM},
+        {JIM, TO_BERLIN, JIM, TO_BERLIN, JIM}, {BOB, TO_PARIS, BOB, TO_PARIS, BOB},
+        {BOB, TO_PARIS, EVA, TO_PARIS, EVA},   {NULL, TO_BERLIN, EVA, TO_BERLIN, EVA},
     };
 
     for (size_t i = 0; i < sizeof(circles) / sizeof(circles[0]); i++) {
@@ -172,13 +208,36 @@ static void a_circle_that_keeps_the_originator_ends_after_a_conversion(void **st
     assert_int_equal(rounds(*state, TO_BERLIN, BOB, HOUR_MS), 4);
 }
 
-static void each_issue_of_a_bulletin_ends_in_a_circle(void **state)
+static void the_author_may_repeat_what_has_gone_round(void **state)
 {
     content.author = BOB;
-    for (int i = 0; i < MANY; i++) {
-        assert_true(passes(*state, TO_BERLIN, BOB, DAY_MS));
-        assert_int_equal(rounds(*state, TO_BERLIN, EVA, DAY_MS / 2), 4);
-    }
+    assert_true(passes(*state, TO_BERLIN, EVA, 0));
+    assert_int_equal(rounds(*state, TO_BERLIN, EVA, HOUR_MS), 4);
+    assert_int_equal(repetitions(*state, TO_BERLIN, BOB, HOUR_MS), MANY);
+    assert_int_equal(repetitions(*state, NULL, JIM, HOUR_MS), MANY);
+}
+
+static void a_released_copy_passes_once_also_after_a_restart(void **state)
+{
+    struct bench *b = *state;
+    const struct mta_item *item;
+
+    a_circle_that_keeps_the_originator_ends(state);
+    bench_restart(b);
+    item = LIST_ITEM(b->mta->deferred->held.next, struct mta_item, in_place);
+    assert_int_equal(mta_release(b->mta, cached(b->mta, item->id), false, MTA_NO_CALLBACK), X4_OK);
+    bench_advance(b, HOUR_MS);
+    assert_true(slice_present(bench_send(b, TO_BERLIN)));
+    assert_int_equal(b->mta->deferred->held_count, 0);
+    assert_int_equal(rounds(b, TO_BERLIN, BOB, HOUR_MS), 0);
+}
+
+static void the_count_is_forgotten_after_14_days(void **state)
+{
+    content.author = BOB;
+    assert_int_equal(rounds(*state, TO_BERLIN, EVA, HOUR_MS), 5);
+    bench_advance(*state, 15 * (int64_t)DAY_MS);
+    assert_int_equal(rounds(*state, TO_BERLIN, EVA, HOUR_MS), 5);
 }
 
 static void different_texts_may_have_one_identifier(void **state)
@@ -195,60 +254,15 @@ static void different_texts_may_have_one_identifier(void **state)
 
 static void a_bulletin_may_change_its_way(void **state)
 {
-    assert_int_equal(rounds(*state, TO_PARIS, BOB, HOUR_MS), MANY);
-    assert_int_equal(rounds(*state, TO_BERLIN, BOB, HOUR_MS), MANY);
-}
-
-static void each_issue_of_our_own_bulletin_may_come_back(void **state)
-{
-    for (int i = 0; i < MANY; i++) {
-        assert_true(passes(*state, NULL, JIM, HOUR_MS));
-        assert_true(passes(*state, TO_BERLIN, i % 2 ? JIM : EVA, 1000));
-    }
-}
-
-static void what_outlives_its_refusal_is_no_circle(void **state)
-{
-    assert_true(passes(*state, TO_PARIS, BOB, 0));
-    assert_int_equal(rounds(*state, TO_BERLIN, EVA, HOUR_MS), 4);
-    /* A slow circle with two paths still has a copy under way. */
-    assert_false(passes(*state, TO_BERLIN, EVA, DAY_MS + HOUR_MS));
-    assert_true(passes(*state, TO_BERLIN, EVA, DAY_MS + HOUR_MS));
-    assert_int_equal(rounds(*state, TO_BERLIN, EVA, HOUR_MS), MANY);
-}
-
-static void a_bulletin_may_change_its_way_after_the_first_issue(void **state)
-{
     content.author = BOB;
-    assert_true(passes(*state, TO_BERLIN, BOB, 0));
-    assert_int_equal(rounds(*state, TO_PARIS, BOB, HOUR_MS), MANY);
-    assert_false(bench_has_event(*state, EVENT_CIRCLE_SUSPECTED));
+    assert_int_equal(repetitions(*state, TO_PARIS, BOB, HOUR_MS), MANY);
+    assert_int_equal(repetitions(*state, TO_BERLIN, BOB, HOUR_MS), MANY);
+    assert_false(bench_has_event(*state, EVENT_CIRCLE_ENDED));
 }
 
-static void an_authors_bulletin_raises_no_alert(void **state)
+static void a_bulletin_need_not_name_its_author(void **state)
 {
-    content.author = BOB;
-    assert_int_equal(rounds(*state, TO_BERLIN, BOB, HOUR_MS), MANY);
-    assert_false(bench_has_event(*state, EVENT_CIRCLE_SUSPECTED));
-}
-
-static void what_may_be_a_bulletin_or_a_circle_passes_with_an_alert(void **state)
-{
-    static const struct {
-        const char *author, *from, *originator;
-    } doubtful[] = {{BOB, TO_PARIS, EVA}, {JIM, TO_PARIS, JIM}, {NULL, TO_BERLIN, EVA}};
-
-    for (size_t i = 0; i < sizeof(doubtful) / sizeof(doubtful[0]); i++) {
-        bench_teardown(state);
-        begin(state);
-        content.author = doubtful[i].author;
-        allow_any_originator(*state, doubtful[i].from);
-        for (int n = 1; n <= MANY; n++) {
-            assert_true(passes(*state, doubtful[i].from, doubtful[i].originator, HOUR_MS));
-            if (n <= 6)
-                assert_int_equal(bench_has_event(*state, EVENT_CIRCLE_SUSPECTED), n == 6);
-        }
-    }
+    assert_int_equal(repetitions(*state, TO_PARIS, BOB, HOUR_MS), MANY);
 }
 
 static void long_texts_may_differ_only_at_the_end(void **state)
@@ -301,14 +315,12 @@ int main(void)
         T(a_reencoded_circle_ends_wherever_it_starts),
         T(a_deferred_message_is_recognized_when_it_returns),
         T(a_circle_that_keeps_the_originator_ends_after_a_conversion),
-        T(each_issue_of_a_bulletin_ends_in_a_circle),
+        T(the_author_may_repeat_what_has_gone_round),
+        T(a_released_copy_passes_once_also_after_a_restart),
+        T(the_count_is_forgotten_after_14_days),
         T(different_texts_may_have_one_identifier),
         T(a_bulletin_may_change_its_way),
-        T(each_issue_of_our_own_bulletin_may_come_back),
-        T(what_outlives_its_refusal_is_no_circle),
-        T(a_bulletin_may_change_its_way_after_the_first_issue),
-        T(an_authors_bulletin_raises_no_alert),
-        T(what_may_be_a_bulletin_or_a_circle_passes_with_an_alert),
+        T(a_bulletin_need_not_name_its_author),
         T(long_texts_may_differ_only_at_the_end),
         T(a_long_text_that_is_reencoded_once_ends),
         T(another_text_with_the_identifier_is_no_repetition),

@@ -8,8 +8,8 @@
 #include "base/limits.h"
 #include "mta/accept/reception.h"
 #include "mta/dedup/claim.h"
+#include "mta/loops/hidden_loops.h"
 #include "mta/requeue/item_decision.h"
-#include "mta/routing/hidden_loops.h"
 #include "mts/amend.h"
 #include "mts/report.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What has passed in this second is known again, and nothing older. */
-#include "mta/routing/loop_cache.h"
+#include "mta/loops/loop_cache.h"
 
 #include "base/error.h"
 #include "base/limits.h"

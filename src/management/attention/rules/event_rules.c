@@ -46,8 +46,7 @@ static bool has_own_rule(const struct control_alert *a)
 {
     return a->entry->number == EVENT_DATABASE_FORGETFUL || is_about_restore(a) ||
            a->entry->number == EVENT_DISTRESS_ARRIVED ||
-           a->entry->number == EVENT_IN_DOUBT_OVERTAKEN || a->entry->number == EVENT_CIRCLE_ENDED ||
-           a->entry->number == EVENT_CIRCLE_SUSPECTED;
+           a->entry->number == EVENT_IN_DOUBT_OVERTAKEN || a->entry->number == EVENT_CIRCLE_ENDED;
 }
 
 /* Returns the subject of an AFTN gateway's alarm notice, or NULL for any other message. */
@@ -399,13 +398,11 @@ bool message_overtaken(const struct subject *s, struct finding *f)
 /* Even if the loop has ended, its cause remains, and the next message will loop again. */
 bool mail_has_looped(const struct subject *s, struct finding *f)
 {
-    const bool is_certain = s->incident->alerts->entry->number == EVENT_CIRCLE_ENDED;
-
-    if (!is_certain && s->incident->alerts->entry->number != EVENT_CIRCLE_SUSPECTED)
+    if (s->incident->alerts->entry->number != EVENT_CIRCLE_ENDED)
         return false;
     describe_alert(s, f);
-    f->headline = is_certain ? "Lists or forwarding rules form a mail loop"
-                             : "Lists or forwarding rules may form a mail loop";
+    f->headline = "Lists or forwarding rules form a mail loop";
+    offer(f, "queue", "state:held rule=mail-loop");
     return true;
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Recognizes a content that a neighbour has re-encoded, for resubmission_loops.c. An IPM or EDIM is
+/* Recognizes a content that a neighbour has re-encoded, for circles.c. An IPM or EDIM is
  * identified by decoded values. The checksum stands in for these if the content has another type,
  * or if its heading cannot be read. */
 #pragma once
@@ -10,14 +10,16 @@
 enum mta_authorship { MTA_AUTHOR_UNKNOWN, MTA_AUTHOR_IS_ORIGINATOR, MTA_AUTHOR_IS_ANOTHER };
 
 struct mta_fingerprint {
-    /* The content type has an identifier of its own, so two people do not write the same content by
+    /* The content has an identifier of its own, so two people do not write the same content by
      * chance. */
     bool names_itself;
-    struct slice identifier; /* the local part of this-IPM */
     /* A digest of the identifier, the author, the subject and the body; for a long body, the
      * checksum. The identifier alone is not enough, because some programs use the same one for all
      * messages. */
     struct slice content;
+    /* A digest of the identifier and the author, which a conversion of the text does not change.
+     * Without an author, it equals `content`. */
+    struct slice message;
     enum mta_authorship authorship;
 };
 

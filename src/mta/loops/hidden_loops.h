@@ -5,7 +5,8 @@
  * more just before it is sent. */
 #pragma once
 
-#include "mta/routing/routes.h"
+#include "mta/queue/route.h"
+#include "mta/work/work.h"
 
 /* Returns true if this recipient (or the report) has taken this route before, although the trace
  * does not show it. */

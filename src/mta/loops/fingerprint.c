@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Computes the fingerprint of a content on first use (fingerprint.h), so that mail which passes no
  * list or redirection does not pay for decoding its heading. */
-#include "mta/routing/fingerprint.h"
+#include "mta/loops/fingerprint.h"
 
 #include "ipm/open/body_sample.h"
 #include "ipm/open/open.h"
@@ -45,10 +45,21 @@ static struct slice beginning_of(struct mta_work *root)
     return stored;
 }
 
+static struct slice digest_of(struct mta_work *root, const struct slice *parts, size_t count)
+{
+    uint8_t *digest = mta_work_array(root, MTA_DIGEST, 1);
+
+    if (!digest || mta_digest_of(parts, count, digest)) {
+        root->error = X4_ENOMEM;
+        return SLICE_NONE;
+    }
+    return slice_make(digest, MTA_DIGEST);
+}
+
 static void fill_from_heading(struct mta_work *root, const struct ipm_opened *message,
                               struct slice beginning, struct mta_fingerprint *out)
 {
-    uint8_t sample[IPM_BODY_SAMPLE_MAX], digest[MTA_DIGEST];
+    uint8_t sample[IPM_BODY_SAMPLE_MAX];
     const struct slice identifier = message->heading->this_ipm.user_relative_identifier;
     const char *author = author_of(root, message->heading);
     const size_t sampled = ipm_body_sample(beginning, sample);
@@ -59,15 +70,10 @@ static void fill_from_heading(struct mta_work *root, const struct ipm_opened *me
                                   is_partial ? root->next_history.checksum
                                              : slice_make(sample, sampled)};
 
-    if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), digest)) {
-        root->error = X4_ENOMEM;
-        return;
-    }
-    out->identifier = arena_dup(root->arena, identifier);
-    out->content = arena_dup(root->arena, slice_make(digest, sizeof(digest)));
+    out->content = digest_of(root, parts, sizeof(parts) / sizeof(parts[0]));
+    out->message = author ? digest_of(root, parts, 2) : out->content;
+    out->names_itself = true;
     out->authorship = authorship_of(root, author);
-    if (!slice_present(out->content) || out->identifier.len != identifier.len)
-        root->error = X4_ENOMEM;
 }
 
 static void fill(struct mta_work *root, struct mta_fingerprint *out)
@@ -77,10 +83,8 @@ static void fill(struct mta_work *root, struct mta_fingerprint *out)
     struct slice beginning;
     struct arena scratch;
 
-    out->identifier = out->content = root->next_history.checksum;
-    out->names_itself =
-        type == MTS_CONTENT_P2 || type == MTS_CONTENT_P22 || type == MTS_CONTENT_EDI;
-    if (!out->names_itself)
+    out->message = out->content = root->next_history.checksum;
+    if (type != MTS_CONTENT_P2 && type != MTS_CONTENT_P22 && type != MTS_CONTENT_EDI)
         return;
     beginning = beginning_of(root);
     arena_init(&scratch, LIMIT_ENVELOPE_ARENA);

@@ -4,12 +4,12 @@
  * drop it as a duplicate, and nobody would get a report. So this MTA stores a claim (a digest) for
  * each "passage" of a recipient to such a neighbour, and recognizes the message when it comes back.
  * Passages to other neighbours in the domain are remembered for one second. */
-#include "mta/routing/hidden_loops.h"
+#include "mta/loops/hidden_loops.h"
 
 #include "mta/dedup/claim.h"
 
 #include "base/units.h"
-#include "mta/routing/loop_cache.h"
+#include "mta/loops/loop_cache.h"
 
 #include <inttypes.h>
 #include <stdio.h>

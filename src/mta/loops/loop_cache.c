@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A hash table of the transfers of the current second, which hidden_loops.c uses to detect fast
  * loops. */
-#include "mta/routing/loop_cache.h"
+#include "mta/loops/loop_cache.h"
 
 #include "base/error.h"
 #include "base/limits.h"
