@@ -52,6 +52,8 @@ BREAKS = {
     'Undocumented names and values of old releases are gone': [
         ('commands', '^/commands/remains .* is gone'),
         ('console', 'application/json; charset=utf-8 instead of')],
+    'Looping mail is held instead of bounced': [('events', '/20308 is gone')],
+    "List mail and forwarded Internet mail have the postmaster's return path": [],
     'A store that has been copied is refused': [],
 }
 
