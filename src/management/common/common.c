@@ -82,6 +82,8 @@ void control_add_figures(json_t *sum, const json_t *more)
             json_object_set_new(sum, name, json_deep_copy(value));
         else if (json_is_object(own))
             control_add_figures(own, value);
+        else if (json_is_integer(value) && strcmp(name, "newest-ms") == 0)
+            json_integer_set(own, a > b ? a : b);
         else if (json_is_integer(value) &&
                  (strcmp(name, "oldest-ms") == 0 || !__builtin_add_overflow(a, b, &both)))
             json_integer_set(own, both);

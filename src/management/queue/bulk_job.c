@@ -2,7 +2,9 @@
 /* Carries out an operator's command about many queued items, such as to delete all that match a
  * filter. A job selects the items first and then treats them in portions, so that the event loop
  * handles other work in between and the disk can catch up. A deletion with a delay holds the items
- * first, so that it can still be undone. The file also keeps the list of jobs, and ends them when
+ * first, so that it can still be undone. Like the job, that hold exists only in memory. If the MTA
+ * restarts or the queue moves to another node, the deletion is therefore cancelled, and leaves no
+ * item on hold. The file also keeps the list of jobs, and ends them when
  * the MTA stops.
  *
  * Its states are selecting, selected, (holding, waiting,) running and done. A job that the operator
@@ -119,6 +121,8 @@ static void select_item(void *ctx, const struct mta_item *item)
     const int obstacle =
         job->selected ? queue_command_precheck(job->task.c, &job->command, item) : X4_OK;
 
+    if (search_ids_have(&job->except, item->id))
+        return;
     if (must_stay_held(job, item)) {
         control_count(job->skipped, API_REFUSAL_HELD_BY_RULE, 1);
         return;
@@ -132,6 +136,8 @@ static void select_item(void *ctx, const struct mta_item *item)
     control_count(job->by_priority, control_rank_name(item->rank), 1);
     if (job->count++ == 0 || item->arrival_ms < job->oldest_ms)
         job->oldest_ms = item->arrival_ms;
+    if (item->arrival_ms > job->newest_ms)
+        job->newest_ms = item->arrival_ms;
 }
 
 static void become_selected(struct job *job)
@@ -180,8 +186,10 @@ static void end_selection(struct job *job)
         return;
     }
     /* Items are treated by id, so that what is released or rerouted keeps its order. */
-    if (job->count)
+    if (job->count) {
         qsort(job->items.p, job->count, sizeof(struct job_item), compare_int64);
+        job->first_id = items_of(job)->id;
+    }
     if (job->is_dry_run)
         count_addresses(job);
     else
@@ -210,22 +218,24 @@ static void search_ended(void *ctx, int error)
     job_drop(job);
 }
 
-static void select_named(struct job *job, const json_t *ids)
+static bool read_ids(struct job *job, const json_t *ids, struct search_ids *out)
 {
-    const size_t count = json_array_size(ids);
-    struct job_item *named = arena_array(&job->task.arena, count, sizeof(*named));
+    out->count = json_array_size(ids);
+    out->sorted = arena_array(&job->task.arena, out->count + 1, sizeof(*out->sorted));
+    if (!out->sorted)
+        return false;
+    for (size_t i = 0; i < out->count; i++)
+        out->sorted[i] = control_read_id(json_array_get(ids, i));
+    qsort(out->sorted, out->count, sizeof(*out->sorted), compare_int64);
+    return true;
+}
 
-    if (!named) {
-        abandon(job, X4_ENOMEM, "out of memory");
-        return;
-    }
-    for (size_t i = 0; i < count; i++)
-        named[i].id = control_read_id(json_array_get(ids, i));
-    qsort(named, count, sizeof(*named), compare_int64);
-    for (size_t i = 0; i < count; i++) {
-        const struct mta_item *item = mta_find_item(control_mta(job->task.c), named[i].id);
+static void select_named(struct job *job, const struct search_ids *named)
+{
+    for (size_t i = 0; i < named->count; i++) {
+        const struct mta_item *item = mta_find_item(control_mta(job->task.c), named->sorted[i]);
 
-        if (i > 0 && named[i].id == named[i - 1].id)
+        if (i > 0 && named->sorted[i] == named->sorted[i - 1])
             continue;
         if (item)
             select_item(job, item);
@@ -235,10 +245,16 @@ static void select_named(struct job *job, const json_t *ids)
     end_selection(job);
 }
 
-void job_select(struct job *job, const json_t *ids)
+void job_select(struct job *job, const json_t *ids, const json_t *except)
 {
+    struct search_ids named;
+
+    if (!read_ids(job, ids, &named) || !read_ids(job, except, &job->except)) {
+        abandon(job, X4_ENOMEM, "out of memory");
+        return;
+    }
     if (ids) {
-        select_named(job, ids);
+        select_named(job, &named);
         return;
     }
     job->search = queue_select(&job->task, &job->command.filter, select_item, search_ended);
@@ -287,25 +303,13 @@ static bool has_moved(const struct job *job, int64_t id)
            control_find_queue_of(job->task.c, id, &queue) && !(queue && mta_queue_is_loaded(queue));
 }
 
-/* Holds an item until its delayed deletion. A job does not survive a restart, and does not follow
- * an item whose queue moves to another node. So the reason is stored with the item, where an
- * operator can still see it in those cases. */
-static bool hold(const struct job *job, int64_t id, struct mta_done done)
+/* Returns false if the item is gone, being sent or already held. */
+static bool hold_in_memory(struct mta_item *item)
 {
-    char reason[2 * CONTROL_TEXT];
-
-    snprintf(reason, sizeof(reason), "held for deletion by %s", job->user);
-    return mta_hold(control_mta(job->task.c), id, reason, done) == X4_OK;
-}
-
-static bool put_back(struct job *job, int64_t id, struct mta_done done)
-{
-    struct mta *mta = control_mta(job->task.c);
-
-    if (!mta_find_item(mta, id) && has_moved(job, id))
-        count_refusal(
-            job, "the queue has moved to another node; the item remains held until it is released");
-    return mta_undo_hold(mta, id, done) == X4_OK;
+    if (!item || item->place == MTA_PLACE_HELD || item->place == MTA_PLACE_TAKEN)
+        return false;
+    mta_queue_move(item, MTA_PLACE_HELD);
+    return true;
 }
 
 /* Treats one item. Returns true if a callback follows. If the MTA is stalled because the store does
@@ -314,22 +318,21 @@ static bool treat(struct job *job, struct job_item *entry)
 {
     struct mta *mta = control_mta(job->task.c);
     const struct mta_item *item = mta_find_item(mta, entry->id);
-    const struct mta_done moved = {on_moved, job, job->user};
+    const struct mta_done moved = {on_moved, job};
     int error;
 
     if (job->state == JOB_HOLDING) {
-        entry->held = item && item->place != MTA_PLACE_HELD && hold(job, entry->id, moved);
-        return entry->held;
+        entry->held = hold_in_memory(mta_find_item(mta, entry->id));
+        return false;
     }
     if (job->state == JOB_UNDOING)
-        return entry->held && put_back(job, entry->id, moved);
+        return entry->held && mta_undo_hold(mta, entry->id, moved) == X4_OK;
     if (job->delay_ms && item && item->place != MTA_PLACE_HELD) { /* A later release prevails. */
         count_refusal(job, "the item was not on hold when the delay expired");
         return false;
     }
     if (!item && has_moved(job, entry->id)) {
         count_refusal(job, "the queue has moved to another node; repeat the command");
-        entry->held = false; /* Otherwise stopping would count it again. */
         return false;
     }
     job->command.item = entry->id;

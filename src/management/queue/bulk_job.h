@@ -6,6 +6,7 @@
 
 #include "management/common/task.h"
 #include "management/queue/queue.h"
+#include "management/search/search.h"
 
 enum job_state {
     JOB_SELECTING,
@@ -43,8 +44,10 @@ struct job {
     json_t *by_connector, *by_priority; /* {name: count} of the selection */
     /* {reason: count} of items skipped during selection, and of items rejected during the run */
     json_t *skipped, *refused;
-    int64_t oldest_ms;
-    json_t *hints; /* why the filter may have matched nothing, or NULL */
+    int64_t oldest_ms, newest_ms;
+    int64_t first_id;         /* of the selected items */
+    struct search_ids except; /* items that the filter must not select */
+    json_t *hints;            /* why the filter may have matched nothing, or NULL */
 
     size_t at, done, failed;
     struct mta_request *portion; /* pending fetch of the next batch of items */
@@ -53,8 +56,9 @@ struct job {
 /* On failure, sends an error reply and returns NULL. */
 struct job *job_new(struct control *c, const struct admin_queue_order *command,
                     struct admin_reply *reply);
-/* Selects the items that match the command's filter, or the items in ids (an array of strings). */
-void job_select(struct job *job, const json_t *ids);
+/* Selects the items in ids or, if that is NULL, the items that match the command's filter and are
+ * not in except. Both are arrays of strings. */
+void job_select(struct job *job, const json_t *ids, const json_t *except);
 /* Returns {reason: count} for the mail that a release leaves because rules hold it, or NULL. */
 json_t *job_left_held(const struct job *job);
 void job_run(struct job *job);

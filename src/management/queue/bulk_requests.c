@@ -20,12 +20,13 @@ static json_t *job_json(const struct job *job)
                                          "running",   "undoing",  "done",    "stopped"};
     const bool is_part = job->task.c->cluster_view && job->state > JOB_SELECTED;
 
-    return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o*, s:o?, s:O*}", "job",
+    return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o*, s:o?, s:o*, s:O*}", "job",
                      control_id(job->id), "action", job_action_name(job->command.action), "user",
                      job->user, "state", states[job->state], "done", (json_int_t)job->done, "of",
                      (json_int_t)job->count, "refused", json_deep_copy(job->refused), "skipped",
                      job_left_held(job), "due-ms", job->due_ms ? json_integer(job->due_ms) : NULL,
-                     "whole", is_part ? json_object_get(job->request, "count") : NULL);
+                     "first", job->first_id ? control_id(job->first_id) : NULL, "whole",
+                     is_part ? json_object_get(job->request, "count") : NULL);
 }
 
 /* "approximate" is omitted rather than false, so that it is true in the merged answer of a cluster
@@ -39,11 +40,12 @@ static void answer_preview(struct job *job)
                   job->by_priority, "sender", a->senders.counts, "recipient", a->recipients.counts);
 
     admin_reply_json(job->task.reply,
-                     json_pack("{s:o, s:I, s:O, s:o, s:I, s:o*, s:o?, s:O*}", "selection",
+                     json_pack("{s:o, s:I, s:O, s:o, s:I, s:o*, s:o?, s:o*, s:O*}", "selection",
                                control_id(job->id), "matched", (json_int_t)job->count, "skipped",
                                job->skipped, "by", by, "examined", (json_int_t)a->examined,
                                "approximate", is_approximate ? json_true() : NULL, "oldest-ms",
-                               job->count ? json_integer(job->oldest_ms) : NULL, "hints",
+                               job->count ? json_integer(job->oldest_ms) : NULL, "newest-ms",
+                               job->count ? json_integer(job->newest_ms) : NULL, "hints",
                                job->hints));
     job->task.reply = NULL;
 }
@@ -78,7 +80,7 @@ static void answer_and_run(struct job *job)
 struct job_request {
     struct admin_queue_order command;
     const char *action, *priority, *comment;
-    json_t *ids, *selection;
+    json_t *ids, *except, *selection;
     json_int_t delay_s, reason, diagnostic;
 };
 
@@ -109,6 +111,8 @@ static const char *complete_command(const struct control *c, struct job_request 
         return "specify exactly one of ids, a filter or a selection";
     if (w->ids && !are_ids(w->ids))
         return "ids: must be a list of at most 10000 strings";
+    if (w->except && (w->ids || w->selection || !are_ids(w->except)))
+        return "except: must be a list of at most 10000 strings, and requires a filter";
     if (command->to && (!to || !to->ops || *to->dn != '/'))
         return "to: no such connector on this server";
     command->rank = words_index(API_PRIORITIES, w->priority);
@@ -139,12 +143,12 @@ static bool read_job_request(const struct control *c, json_t *body, struct job_r
         .priority = "", .comment = "", .reason = MTS_UNABLE_TO_TRANSFER, .diagnostic = -1};
     if (json_unpack_ex(
             body, &error, JSON_STRICT,
-            "{s:s, s?s, s?s, s?s, s?o, s?o, s?I, s?s, s?I, s?I, s?I, s?b, s?s, s?b, s?s}", "action",
-            &w->action, "filter", &by[QUEUE_BY_FILTER], "connector", &by[QUEUE_BY_CONNECTOR],
-            "state", &by[QUEUE_BY_STATE], "ids", &w->ids, "selection", &w->selection, "count",
-            &count, "comment", &w->comment, "delay-s", &w->delay_s, "reason", &w->reason,
-            "diagnostic", &w->diagnostic, "now", &now, "to", &w->command.to, "in-doubt", &in_doubt,
-            "priority", &w->priority) == 0)
+            "{s:s, s?s, s?s, s?s, s?o, s?o, s?I, s?s, s?I, s?I, s?I, s?b, s?s, s?b, s?s, s?o}",
+            "action", &w->action, "filter", &by[QUEUE_BY_FILTER], "connector",
+            &by[QUEUE_BY_CONNECTOR], "state", &by[QUEUE_BY_STATE], "ids", &w->ids, "selection",
+            &w->selection, "count", &count, "comment", &w->comment, "delay-s", &w->delay_s,
+            "reason", &w->reason, "diagnostic", &w->diagnostic, "now", &now, "to", &w->command.to,
+            "in-doubt", &in_doubt, "priority", &w->priority, "except", &w->except) == 0)
         wrong = complete_command(c, w);
     w->command.now = now;
     w->command.in_doubt = in_doubt;
@@ -210,7 +214,7 @@ void control_orders(void *ctx, const struct admin_query *query, struct admin_rep
         adopt(job, &w, query->body);
         job->is_dry_run = dry_run;
         job->selected = dry_run ? answer_preview : answer_and_run;
-        job_select(job, w.ids);
+        job_select(job, w.ids, w.except);
     }
 }
 

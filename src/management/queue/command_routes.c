@@ -46,7 +46,7 @@ static void command_many(struct control *c, const struct admin_query *query,
         admin_reply_error(reply, X4_EMISSING, "specify either a filter or 'all'");
     } else if (queue_command_check_codes(&command, reply) && (job = job_new(c, &command, reply))) {
         job->request = json_incref(query->params);
-        job_select(job, NULL);
+        job_select(job, NULL, NULL);
     }
 }
 

@@ -3,9 +3,13 @@
  * content searches to users who may read contents, keeps content terms out of the event log, and
  * lists the fields that a user can search. */
 #include "api/spec/rights.h"
+#include "base/ascii.h"
+#include "base/compare.h"
 #include "base/error.h"
 #include "base/words.h"
 #include "management/search/search.h"
+
+#include <stdlib.h>
 
 enum { BAD_REQUEST = 400 };
 
@@ -111,6 +115,51 @@ void search_read_page(struct search *s, const struct admin_query *query)
     s->cursor = admin_query_int(query, "cursor", 0);
     s->rows_left = admin_query_int(query, "limit", ADMIN_PAGE_ROWS);
     s->runs_to_completion = false;
+}
+
+/* An empty list is refused, because it must not come to mean all rows. */
+static int read_id_list(struct search *s, const char *text, struct search_ids *out)
+{
+    if (!text)
+        return X4_OK;
+    out->sorted = arena_array(&s->task.arena, strlen(text) / 2 + 1, sizeof(*out->sorted));
+    if (!out->sorted)
+        return X4_ENOMEM;
+    while (ascii_is_digit((uint8_t)*text)) {
+        char *end;
+
+        out->sorted[out->count++] = strtoll(text, &end, 10);
+        if (!*end) {
+            qsort(out->sorted, out->count, sizeof(*out->sorted), compare_int64);
+            return X4_OK;
+        }
+        text = end + (*end == ',');
+    }
+    return X4_EINVAL;
+}
+
+bool search_read_ids(struct search *s, const struct admin_query *query)
+{
+    int error = read_id_list(s, admin_query_text(query, "ids"), &s->only);
+
+    if (!error)
+        error = read_id_list(s, admin_query_text(query, "except"), &s->except);
+    if (error == X4_EINVAL)
+        task_refuse(s, error, "ids, except: must be numbers, separated by commas");
+    else if (error)
+        task_finish(s, error);
+    return !error;
+}
+
+bool search_ids_have(const struct search_ids *ids, int64_t id)
+{
+    return ids->count && bsearch(&id, ids->sorted, ids->count, sizeof(id), compare_int64);
+}
+
+bool search_wants_id(const struct search *s, int64_t id)
+{
+    return (s->only.count == 0 || search_ids_have(&s->only, id)) &&
+           !search_ids_have(&s->except, id);
 }
 
 int search_read_sort(const char *text, const char *sorts, bool *reversed, struct admin_reply *reply)

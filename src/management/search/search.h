@@ -65,6 +65,12 @@ struct search_source {
 
 extern const struct filter_field search_no_fields[];
 
+struct search_ids {
+    int64_t *sorted;
+    size_t count;
+};
+bool search_ids_have(const struct search_ids *ids, int64_t id);
+
 struct search {
     struct task task;
     const struct search_source *source;
@@ -74,6 +80,8 @@ struct search {
     const char *filter_text;
     int64_t since_ms, until_ms; /* no row outside of this period matches */
     bool sees_contents;         /* The user may read contents, and the filter has terms. */
+
+    struct search_ids only, except; /* see search_read_ids() */
 
     /* The source sets these before the search begins, and between passes. */
     const struct search_pass *pass;
@@ -129,6 +137,9 @@ void *search_new(struct control *c, const struct search_source *source, const ch
 bool search_read_filter(struct search *s, const char *text, struct admin_reply *reply);
 /* Reads the request parameters "cursor" and "limit". */
 void search_read_page(struct search *s, const struct admin_query *query);
+/* Reads the request parameters "ids" and "except", for a source that asks search_wants_id(). On
+ * failure, sends an error reply, frees the search and returns false. */
+bool search_read_ids(struct search *s, const struct admin_query *query);
 /* Streams the matching rows as the response, and frees the search. Stops early if the client
  * disconnects. */
 void search_answer(struct search *s);
@@ -167,6 +178,8 @@ bool search_uses(const struct search *s, size_t field);
 /* Returns true if the filter may test the subjects or identifiers of contents. */
 bool search_uses_contents(const struct search *s);
 
+/* Returns false if the parameters "ids" or "except" rule out this row. */
+bool search_wants_id(const struct search *s, int64_t id);
 /* Copies the row into s->batch and returns the copy, or returns NULL if the filter rules it out. */
 void *search_keep(struct search *s, void *row, size_t size);
 /* Copies text into s->batch, for use in a row returned by search_keep(). */

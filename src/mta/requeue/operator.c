@@ -219,6 +219,14 @@ int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
 
 /* ---- other commands -------------------------------------------------------------------------- */
 
+/* A hold for a delayed deletion exists only in memory, and must not reach the store. */
+static enum store_item_state state_to_store(const struct mta_item *item)
+{
+    if (item->place == MTA_PLACE_HELD && mta_item_is_cached(item) && !item->rows->error)
+        return item->rows->row->state;
+    return mta_stored_state(item->place);
+}
+
 int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_done done)
 {
     struct mta_item *item;
@@ -233,7 +241,7 @@ int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_don
     was_ranked = item->ranked;
     item->rank = (uint8_t)rank; /* for the row only: its place in the queue depends on the rank */
     item->ranked = true;
-    error = mta_item_rewrite(mta, item, mta_stored_state(item->place), NULL, &txn);
+    error = mta_item_rewrite(mta, item, state_to_store(item), NULL, &txn);
     item->rank = former_rank;
     if (error) {
         item->ranked = was_ranked;

@@ -27,7 +27,8 @@ static int put_row(struct mta *mta, const struct mta_item *item, const struct mt
         recipients.history.entered_ms = mta_wall(mta);
         row = *item->rows->row;
         row.queue = slice_str(moved->queue->dn);
-        row.state = mta_stored_state((enum mta_place)item->place);
+        if (item->place != MTA_PLACE_HELD) /* A hold in memory must not reach the store. */
+            row.state = mta_stored_state((enum mta_place)item->place);
         row.attempts = moved->attempts;
         row.next_ms = moved->next_ms;
         row.recipients = mta_recipients_write(&arena, &recipients);

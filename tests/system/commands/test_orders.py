@@ -130,8 +130,28 @@ def test_a_delayed_deletion_can_be_undone_and_does_not_outlive_the_mta(scene):
     assert scene.items() == before
     scene.until(scene.api.post(ORDERS, order), 'waiting')
     scene.mta.restart()
-    assert scene.count('state:held') == 41
+    assert scene.items() == before
+    scene.until(scene.api.post(ORDERS, order), 'waiting')
+    scene.order('priority', ids=[before[1]['id']], priority='urgent')  # These two rewrite rows.
+    scene.mta.ctl('rename', 'to-paris', 'to France')
+    wait_for(lambda: scene.count('connector:france') == 40, 'the queue has followed its connector')
+    scene.mta.kill()
+    scene.mta.start()
+    assert [item['id'] for item in scene.items(filter='state:held')] == [before[0]['id']]
     assert scene.order(**{**order, 'delay-s': 1})['done'] == 41 and not scene.items()
+
+
+def test_an_order_leaves_out_the_excepted_items(scene):
+    scene.fill(5)
+    items = scene.items()
+    order = {'action': 'delete', 'filter': '', 'except': [items[1]['id'], items[4]['id']]}
+    preview = scene.api.ask('POST', ORDERS, order, dry_run='true').body
+    times = [items[n]['arrival-ms'] for n in (0, 2, 3)]
+    assert (preview['matched'], preview['oldest-ms'], preview['newest-ms']) == (3, min(times), max(times))
+    for wrong in {'except': ['x']}, {'except': 'x'}:
+        assert scene.api.ask('POST', ORDERS, {**order, **wrong}).status == 400
+    assert scene.order(**order)['first'] == items[0]['id']
+    assert [item['id'] for item in scene.items()] == order['except']
 
 
 def test_rerouting_leaves_what_is_held_or_in_doubt(scene):

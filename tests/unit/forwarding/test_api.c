@@ -707,10 +707,11 @@ static void test_a_job_tells_what_it_has_lost(void **state)
     refused = json_object_get(get(0, job), "refused");
     assert_number(refused, "the queue has moved to another node; repeat the command", 3);
     assert_number(refused, "the node no longer reports the status of this job; check the queue", 3);
-    assert_number(get(0, "queue?state=held&filter=reason:deletion"), "total", 6);
+    assert_number(get(0, "queue?state=held"), "total", 0);
+    assert_number(get(0, "queue"), "total", 6);
 }
 
-static void test_a_stopped_job_tells_what_stays_held(void **state)
+static void test_a_stopped_job_leaves_nothing_held(void **state)
 {
     const char *job = delete_all_soon();
 
@@ -719,12 +720,8 @@ static void test_a_stopped_job_tells_what_stays_held(void **state)
     trio_advance(3000);
     ask(0, TEXT("DELETE /v1/%s", job), NULL, 200);
     trio_advance(100);
-    assert_number(json_object_get(get(0, job), "refused"),
-                  "the queue has moved to another node; the item remains held until it is released",
-                  3);
-    assert_number(ask(0, ORDERS, "{'action':'release','filter':'reason:deletion'}", 202), "of", 3);
     assert_number(get(0, "queue?state=held"), "total", 0);
-    assert_number(get(0, "queue?filter=reason:deletion"), "total", 0);
+    assert_number(get(0, "queue"), "total", 9);
 }
 
 static bool fail_at_order(void *ctx, const struct store_request *order)
@@ -849,7 +846,7 @@ int main(void)
         CASE(test_a_job_outlasts_an_outage),
         CASE(test_a_failed_second_start_hides_no_running_node),
         CASE(test_a_job_tells_what_it_has_lost),
-        CASE(test_a_stopped_job_tells_what_stays_held),
+        CASE(test_a_stopped_job_leaves_nothing_held),
         CASE(test_a_draft_with_a_password_is_not_kept),
         CASE(test_metrics_add_up_and_show_a_dead_node_until_it_is_forgotten),
         CASE(test_a_page_ends_with_the_shortest_of_the_nodes),

@@ -84,12 +84,17 @@ declare namespace Api {
     filter?: string;
     connector?: Dn;
     state?: ItemState;
+    /** Items to leave out, although they match the filter. */
+    except?: Id[];
     selection?: Id;
     /** The expected number of selected items. If the actual number differs, nothing is changed. */
     count?: Integer;
     /** A comment for the event log. */
     comment?: string;
-    /** For delete: hold the items for this many seconds before deleting them. */
+    /**
+     * For delete: hold the items for this many seconds before deleting them. A restart of x400d
+     * cancels the deletion.
+     */
     'delay-s'?: Integer;
     /** For return: the X.411 reason code. `diagnostic` is the X.411 diagnostic code. */
     reason?: Integer;
@@ -128,6 +133,7 @@ declare namespace Api {
     /** There were too many addresses, so some are omitted, and their counts may be too low. */
     approximate?: true;
     'oldest-ms': Instant | null;
+    'newest-ms'?: Instant;
     hints?: Hints;
   }
 
@@ -144,6 +150,8 @@ declare namespace Api {
     skipped?: Record<string, Integer>;
     /** The end of the delay. */
     'due-ms': Instant | null;
+    /** One of the selected items, by which people can recognize the job. */
+    first?: Id;
   }
 
   interface Code {
