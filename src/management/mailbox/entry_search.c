@@ -111,7 +111,8 @@ static bool take_entry(void *ctx, const struct store_delivery *d)
 {
     struct row row = {{d->id, d->object_id, .delivered_ms = d->delivered_ms, .read = d->read}};
 
-    return search_take(ctx, d->id, search_keep(ctx, &row, sizeof(row)));
+    return search_take(ctx, d->id,
+                       search_wants_id(ctx, d->id) ? search_keep(ctx, &row, sizeof(row)) : NULL);
 }
 
 static int scan_mailbox(struct search *s, struct store *reader,
@@ -270,6 +271,10 @@ void control_entry_search(void *ctx, const struct admin_query *query, struct adm
     if (!dn || search_read_sort(sort, "delivered", &reversed, reply) < 0 ||
         !(e = begin(ctx, dn, admin_query_text(query, "filter"), reply)))
         return;
+    if (admin_query_flag(query, "for-deletion") && selection_refuse_months(&e->search, reply)) {
+        task_free(e);
+        return;
+    }
     search_read_page(&e->search, query);
     selection_begin_if_asked(&e->search, query);
     e->search.rest = end_page;
@@ -310,21 +315,29 @@ void control_mailbox_entries(void *ctx, const struct admin_query *query, struct 
     control_list_entries(ctx, query->object->dn, &range, reply);
 }
 
+static void export_entries(struct entries *e)
+{
+    static const struct search_pass pass = {scan, search_load_stored, test, export_found};
+
+    e->search.pass = &pass;
+    export_search(&e->search, e->mailbox);
+}
+
 void control_export_entries(struct control *c, const char *dn, const char *filter,
                             struct admin_reply *reply)
 {
-    static const struct search_pass pass = {scan, search_load_stored, test, export_found};
     struct entries *e = begin(c, dn, filter, reply);
 
-    if (!e)
-        return;
-    e->search.pass = &pass;
-    export_search(&e->search, dn);
+    if (e)
+        export_entries(e);
 }
 
 void control_mailbox_mbox(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_export_entries(ctx, query->object->dn, admin_query_text(query, "filter"), reply);
+    struct entries *e = begin(ctx, query->object->dn, admin_query_text(query, "filter"), reply);
+
+    if (e && search_read_ids(&e->search, query))
+        export_entries(e);
 }
 
 SEARCH_FIELDS_HANDLER(control_entry_fields, entry_fields)

@@ -1,20 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers the requests about one entry of a mailbox: shows its envelope, confirms it with a
- * receipt, marks it as read or unread, and deletes it. Marking and deleting may also cause an
- * automatic receipt (mta/ decides that). */
-#include "api/spec/rights.h"
+ * receipt, marks it as read or unread, and deletes it. */
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/index/aftn.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
-#include "management/mailbox/dead_letters.h"
+#include "management/mailbox/entry_change.h"
 #include "management/mailbox/mailbox.h"
 #include "management/object/lookup.h"
 #include "mta/receipt/receipt.h"
 #include "mta/spool/damage.h"
 #include "store/deliver.h"
-#include "store/mailbox_watch.h"
 
 #include <stdio.h>
 
@@ -122,60 +119,13 @@ void control_entry_receipt(void *ctx, const struct admin_query *query, struct ad
 
 /* ---- marking and deleting -------------------------------------------------------------------- */
 
-static void put_change(const struct lookup *q, struct store_txn *txn)
-{
-    const struct mta_entry entry = lookup_entry(q);
-    struct mta *mta = control_mta(q->c);
-    int error = X4_OK;
-
-    if (q->change == LOOKUP_DELETE) {
-        error = mta_receipt_note(mta, txn, &entry,
-                                 q->entry.read ? MTA_ENTRY_DELETED : MTA_ENTRY_DELETED_UNREAD);
-        mta_receipt_forget(mta, txn, &q->receipt);
-        store_delete_delivery(txn, q->id, q->object_id);
-        store_announce(txn, slice_str(q->dn), STORE_MAILBOX_DELETED);
-    } else {
-        if (q->change == LOOKUP_MARK_READ && !q->entry.read)
-            error = mta_receipt_note(mta, txn, &entry, MTA_ENTRY_READ);
-        store_set_read(txn, q->id, q->change == LOOKUP_MARK_READ);
-    }
-    if (error)
-        store_fail(txn, error);
-}
-
-struct entry_change {
-    struct task task;
-    bool deletes_dead_letter;
-};
-
-/* The commit fails with X4_ENOTFOUND if the change was to cause an automatic receipt and another
- * request has just deleted the entry. The outcome is the same as if this change had come first, so
- * it counts as done. */
-static void changed(void *ctx, int result)
-{
-    struct entry_change *ch = ctx;
-
-    if (ch->deletes_dead_letter)
-        dead_letters_recount(ch->task.c->dead_letters);
-    task_finish(ch, result == X4_ENOTFOUND ? X4_OK : result);
-}
-
 static void change_entry(struct lookup *q)
 {
-    struct entry_change *ch = task_new(q->c, q->reply, sizeof(*ch), NULL);
-    struct store_txn *txn = ch ? task_begin(ch) : NULL;
+    struct task *t = task_with_answer(q->c, q->reply, control_entry_id(q->id));
+    const int error = t ? entry_change_commit(q, task_finish, t) : X4_OK;
 
-    if (!txn)
-        return;
-    ch->task.answer = control_entry_id(q->id);
-    ch->deletes_dead_letter =
-        q->change == LOOKUP_DELETE && control_is_dead_letter_mailbox(q->c, q->dn);
-    /* x400drop deletes every entry that it has collected, which would fill the event store. */
-    if (q->change == LOOKUP_DELETE && !(admin_reply_rights(q->reply) & API_DROP))
-        CONTROL_EVENT(q->c, EVENT_ENTRY_DELETED, EV_STR("user", admin_reply_user(q->reply)),
-                      EV_INT("entry", q->id), EV_STR("mailbox", q->dn));
-    put_change(q, txn);
-    store_commit(&txn, changed, ch);
+    if (error)
+        task_finish(t, error);
 }
 
 void control_mailbox_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -54,17 +54,22 @@ struct mta_entry lookup_entry(const struct lookup *q)
                               is_dangling(d) ? -1 : store_delivery_recipient(d->envelope)};
 }
 
-/* ---- on the reading thread ------------------------------------------------------------------- */
-
 /* An entry with a damaged reference may be listed in one mailbox while its row names another. So a
  * request to delete it is accepted through any mailbox. */
+bool lookup_is_in_mailbox(const struct lookup *q)
+{
+    return slice_eq_nocase(q->entry.mailbox, slice_str(q->dn)) ||
+           (q->change == LOOKUP_DELETE && is_dangling(&q->entry));
+}
+
+/* ---- on the reading thread ------------------------------------------------------------------- */
+
 static int read_entry(struct store *reader, struct lookup_task *l)
 {
     struct lookup *q = &l->q;
     const int error = store_get_delivery(reader, q->id, &l->task.arena, &q->entry);
 
-    l->found = !error && (slice_eq_nocase(q->entry.mailbox, slice_str(q->dn)) ||
-                          (q->change == LOOKUP_DELETE && is_dangling(&q->entry)));
+    l->found = !error && lookup_is_in_mailbox(q);
     q->object_id = q->entry.object_id;
     return error == X4_ENOTFOUND ? X4_OK : error;
 }

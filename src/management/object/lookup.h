@@ -43,3 +43,5 @@ void control_look_up(const struct lookup *lookup);
 const char *lookup_place(const struct lookup *lookup);
 void lookup_reply_not_found(const struct lookup *lookup);
 struct mta_entry lookup_entry(const struct lookup *lookup);
+/* Returns true if the entry that was read is in the mailbox that the request names. */
+bool lookup_is_in_mailbox(const struct lookup *lookup);

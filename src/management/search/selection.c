@@ -6,8 +6,10 @@
  * to:ann, and neither is mail from Joanna that another term rules out. */
 #include "management/search/selection.h"
 
+#include "api/spec/entry_orders.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/quantity.h"
 #include "base/scan.h"
 #include "base/words.h"
 #include "conf/directory/index/parties.h"
@@ -233,6 +235,35 @@ bool selection_refuse(const struct search *s, struct admin_reply *reply)
     buf_text(&text, ". To select every name that contains the text, write ");
     put_wildcard_term(doubt->field, doubt->value->text, &text);
     send_refusal(&text, reply);
+    return true;
+}
+
+static bool may_mean_months(struct search *s, const struct filter_term *term)
+{
+    if (term->field == FILTER_ANY_FIELD || s->filter->fields[term->field].type < FILTER_SINCE)
+        return false;
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        const char *text = arena_str(&s->task.arena, v->text);
+
+        if (!text || instant_read(text, s->now_ms, 0).may_mean_months)
+            return true;
+    }
+    return false;
+}
+
+bool selection_refuse_months(struct search *s, struct admin_reply *reply)
+{
+    const struct filter_term *term = s->filter->terms;
+
+    while (term && !may_mean_months(s, term))
+        term = term->next;
+    if (!term)
+        return false;
+    admin_reply_json_status(
+        reply, 400,
+        json_pack("{s:s, s:s, s:s}", "error", API_ERROR_AMBIGUOUS, "message",
+                  "filter: ambiguous unit; specify minutes as 6min, or months in days, as 180d",
+                  "where", "filter"));
     return true;
 }
 

@@ -19,8 +19,11 @@ void selection_begin(struct search *s);
 void selection_begin_if_asked(struct search *s, const struct admin_query *query);
 /* If the search has found a row in doubt, sends the error reply and returns true. */
 bool selection_refuse(const struct search *s, struct admin_reply *reply);
-/* The same for a filter whose people are AFTN addresses. These all have eight letters, so the
- * decision needs no rows. */
+/* For a search whose matches will be deleted. until:-6m means six minutes, so if six months were
+ * meant, nearly all mail would match. Sends the error reply and returns true for such a time. */
+bool selection_refuse_months(struct search *s, struct admin_reply *reply);
+/* Like selection_refuse(), for a filter whose people are AFTN addresses. These all have eight
+ * letters, so the decision needs no rows. */
 bool selection_refuse_aftn(const struct filter *filter, struct admin_reply *reply);
 
 /* ---- for the code that tests rows ------------------------------------------------------------ */

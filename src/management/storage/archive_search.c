@@ -376,8 +376,11 @@ static bool take(void *ctx, const struct store_delivery *delivery)
 {
     struct search *s = ctx;
     struct row row = {.delivery = *delivery};
-    struct row *kept = search_keep(s, &row, sizeof(row));
+    struct row *kept;
 
+    if (s->only.count && delivery->id < s->only.sorted[0])
+        return false; /* The rest of the archive is older than all wanted entries. */
+    kept = search_wants_id(s, delivery->id) ? search_keep(s, &row, sizeof(row)) : NULL;
     if (kept) {
         kept->json = NULL;
         kept->delivery.mailbox = SLICE_NONE;
@@ -535,9 +538,11 @@ static struct search *begin(struct control *ctx, const struct search_pass *pass,
     static const struct search_source source = {sizeof(struct archive), archive_fields, clear};
     struct archive *a = search_new(ctx, &source, admin_query_text(query, "filter"), reply);
     struct search *s = (struct search *)a;
+    const char *scope;
 
-    if (!a)
+    if (!a || !search_read_ids(s, query))
         return NULL;
+    scope = s->only.count ? "selected entries" : "everything";
     s->pass = pass;
     s->rest = end_page;
     s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .part = STORE_PART_HEAD};
@@ -545,7 +550,7 @@ static struct search *begin(struct control *ctx, const struct search_pass *pass,
     a->histories = task_keep(a, json_object());
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_ARCHIVE_SEARCHED,
               EV_STR("user", admin_reply_user(reply)),
-              EV_STR("filter", *s->filter_text ? search_redacted_filter(s) : "everything"));
+              EV_STR("filter", *s->filter_text ? search_redacted_filter(s) : scope));
     return s;
 }
 

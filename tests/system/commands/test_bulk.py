@@ -26,9 +26,9 @@ def mta(office):
     return office.mta
 
 
-def run_with_fault(mta, fault, *words):
+def run_with_fault(mta, fault, *words, request=5):
     """Runs x400ctl through a relay, which calls fault(process) while it holds back the response to the
-    fifth item. Returns the exit status, standard output and standard error."""
+    request with this number. Returns the exit status, standard output and standard error."""
     path, items = mta.directory / 'relay', 0
     with socket.create_server(str(path), family=socket.AF_UNIX) as listener:
         listener.settimeout(HANGS)
@@ -46,7 +46,7 @@ def run_with_fault(mta, fault, *words):
                 break
             is_request = sender is client and data.startswith((b'POST ', b'DELETE '))
             items += is_request and not data.startswith(b'POST /v1/affected')
-            if items == 5 and data.startswith(b'HTTP/'):
+            if items == request and data.startswith(b'HTTP/'):
                 fault(process)
             (server if sender is client else client).sendall(data)
     return process.returncode, *output.result()
@@ -112,14 +112,50 @@ def test_a_forwarded_copy_is_resent_only_without_its_original(mta, office):
     assert len(mta.wait_messages('bob', 2)) == len(mta.messages('ann')) == 2
 
 
-@pytest.mark.parametrize('change, status, count', [('rename ann dora', 1, 5),
-                                                   ('mailbox delete ann last', 0, 7)])
-def test_a_missing_mailbox_is_an_error_but_a_missing_entry_is_not(mta, office, change, status, count):
-    office.fill('ann', 8)
+@pytest.mark.parametrize('change, status, report', [
+    ('rename ann dora', 1, '200 entries deleted\n       3 failed, as listed above\n'),
+    ('mailbox delete ann last', 0, '202 entries deleted\n       1 had already been deleted\n')])
+def test_a_missing_mailbox_is_an_error_but_a_missing_entry_is_not(mta, office, change, status, report):
+    """The change comes after the first request, which deletes a batch of 200 entries."""
+    office.fill('ann', 203)
     result = run_with_fault(mta, lambda _: mta.ctl(*change.split()),
-                            'mailbox', 'delete', 'ann', '--filter', 'kind:message')
-    assert result[:2] == (status, f'{count} entries deleted\n')
-    assert result[2].count('does not exist') == status
+                            'mailbox', 'delete', 'ann', '--filter', 'kind:message', request=1)
+    assert result[0] == status and result[1].endswith(report)
+    assert result[1].count('the mailbox does not exist') == 3 * status
+
+
+def test_an_order_changes_only_entries_of_the_named_mailboxes(mta, office):
+    office.fill('ann', 2)
+    office.fill('bob', 1)
+    ann, bob = (office.here.mailbox(name) for name in ('ann', 'bob'))
+    first, second, bobs = (entry['id'] for name in ('ann', 'bob') for entry in mta.entries(name))
+    archived = mta.ctl('archive', 'list')[0]['id']
+
+    def order(action, *entries):
+        body = {'action': action, 'entries': [{'mailbox': dn, 'id': number} for dn, number in entries]}
+        answer = Api(mta).ask('POST', '/v1/mailboxes/orders', body)
+        return [item['outcome'] for item in answer.body['items']] if answer.status == 200 else answer.status
+
+    assert order('read', (ann, second), (bob, bobs)) == ['done', 'done']
+    assert [entry['read'] for entry in mta.entries('ann')] == [False, True]
+    assert order('delete', (ann, bobs), (ann, archived), (ann, first)) == ['failed', 'failed', 'done']
+    assert order('delete', ('(archive)', archived), (ann, first)) == ['failed', 'already-done']
+    assert order('unread', (ann, first), (ann, second)) == ['failed', 'done']
+    for entries in [], [(ann, second)] * 2, [(ann, 'last')], [(ann, str(n + 1)) for n in range(201)]:
+        assert order('delete', *entries) == 400
+    assert order('burn', (ann, second)) == 400
+    assert [[entry['read'] for entry in mta.entries(name)] for name in ('ann', 'bob')] == [[False], [True]]
+    assert len(mta.ctl('archive', 'list')) == 3
+
+
+def test_a_search_by_ids_never_widens(mta, office):
+    office.fill('ann', 4)
+    ids = [row['id'] for row in Api(mta).get('/v1/archive')['items']]
+    for parameters, expected in (({'ids': f'{ids[2]},{ids[0]}'}, [ids[0], ids[2]]),
+                                 ({'except': f'{ids[2]},{ids[0]}'}, [ids[1], ids[3]])):
+        assert [row['id'] for row in Api(mta).get('/v1/archive', **parameters)['items']] == expected
+    for text in '', ',', f'{ids[0]},', f'{ids[0]} {ids[1]}', 'all':
+        assert Api(mta).ask('GET', '/v1/archive', ids=text).status == 400, text
 
 
 def test_a_key_belongs_to_one_entry(mta, office):

@@ -139,6 +139,8 @@ static void ask_about_mail(void)
     post(TEXT(ANNS "/%s/read", entry), NULL);
     post(TEXT(ANNS "/%s/unread", entry), NULL);
     ask(TEXT("POST " ANNS "/%s/receipt", entry), NULL, 409);
+    post("/v1/mailboxes/orders",
+         TEXT("{'action':'read','entries':[{'mailbox':'" MAILBOX "','id':'%s'}]}", entry));
     delete_at(TEXT(ANNS "/%s", entry));
     get(TEXT("/v1/archive/%s", archived));
     get(TEXT("/v1/archive/%s/envelope", archived));

@@ -15,11 +15,13 @@
 enum { DELETE_FREELY = 100 }; /* items */
 
 /* The body can be trusted, because a job does not begin unless its selection really has the action
- * and the count that the body states. */
+ * and the count that the body states. An order for mailbox entries lists them all. */
 static bool deletes_many(const struct request *request)
 {
     json_t *body = api_body_parse(buf_view(&request->body), NULL);
-    const json_int_t count = json_integer_value(json_object_get(body, "count"));
+    const json_t *entries = json_object_get(body, "entries");
+    const json_int_t count =
+        entries ? (json_int_t)json_array_size(entries) : x4_json_int(body, "count");
     const bool deletes =
         slice_eq_nocase(slice_str(x4_json_text(body, "action")), SLICE_LIT("delete"));
 

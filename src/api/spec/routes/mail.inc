@@ -6,6 +6,9 @@
 #define FOR_ACTION \
     {"for-action", "boolean", \
      "the client will act on all matches, so refuse a filter that matches inside a name"}
+#define SELECTED_IDS \
+    {"ids", "string", "only the entries with these ids, separated by commas"}, \
+    {"except", "string", "omit the entries with these ids, separated by commas"}
 
 ROUTE(POST, "/v1/messages", OPERATE, SUBMISSION, JSON, admin_upload_end, HERE(ALWAYS),
       "Submit a message; responds once the message is on stable storage")
@@ -28,6 +31,8 @@ CALL(POST, "/v1/mailboxes{dn}/{id}/read", MAILBOX, NONE, JSON, mark_read, HERE(S
      "Mark an entry as read", OF_CLASS("mailbox"))
 CALL(POST, "/v1/mailboxes{dn}/{id}/unread", MAILBOX, NONE, JSON, mark_unread, HERE(STORE),
      "Mark an entry as unread", OF_CLASS("mailbox"))
+CALL(POST, "/v1/mailboxes/orders", MAILBOX, JSON, JSON, entry_orders, HERE(STORE),
+     "Mark or delete up to 200 entries of any mailboxes; safe to repeat", CONFIRM(DELETING_MANY))
 CALL(POST, "/v1/mailboxes{dn}/{id}/receipt", MAILBOX, NONE, JSON, entry_receipt, HERE(STORE),
      "Send the requested receipt notification; returns 409 if not requested or already sent")
 CALL(GET, "/v1/mailboxes{dn}/{id}/record", EVERYTHING, NONE, JSON, entry_record, HERE(STORE),
@@ -54,7 +59,7 @@ CALL(DELETE, "/v1/remains/{id}", EVERYTHING, NONE, JSON, orphans_delete, HERE(ST
      CONFIRM(DELETING))
 CALL(GET, "/v1/archive", CONTENTS, NONE, JSON, archive_search, HERE(STORE),
      "Search the archive, newest first (paginated)",
-     PARAMS({"filter", "string", "see /v1/archive/fields"}, FOR_ACTION,
+     PARAMS({"filter", "string", "see /v1/archive/fields"}, FOR_ACTION, SELECTED_IDS,
             {"limit", "integer", "maximum number to return; default 100", 1, 1000},
             {"cursor", "integer", "the 'next' value from the previous page", 1}))
 CALL(POST, "/v1/archive/prune", EVERYTHING, NONE, JSON, archive_prune, HERE(STORE),
@@ -87,6 +92,8 @@ CALL(GET, "/v1/mailboxes/fields", VIEW, NONE, JSON, mailbox_fields, HERE(ALWAYS)
 CALL(GET, "/v1/mailboxes{dn}/entries", CONTENTS, NONE, JSON, entry_search, HERE(STORE),
      "Search mailbox entries; pages may be short, so continue until 'next' is null",
      PARAMS({"filter", "string", "see /v1/mailboxes/entries/fields"}, FOR_ACTION,
+            {"for-deletion", "boolean",
+             "the client will delete the matches, so refuse a time such as -6m as ambiguous"},
             {"sort", "string", "-delivered (default: newest first) or delivered"},
             {"total", "boolean", "include the total number of matches"},
             {"limit", "integer", "maximum number to return; default 100", 1, 1000},
@@ -98,10 +105,10 @@ CALL(GET, "/v1/mailboxes{dn}/heads", CONTENTS, NONE, JSON, entry_heads, HERE(STO
      PARAMS({"ids", "string", "up to 100 entry ids, separated by commas"}))
 CALL(GET, "/v1/mailboxes{dn}/mbox", CONTENTS, NONE, OCTETS, mailbox_mbox, HERE(STORE),
      "Export mailbox entries in mbox format, oldest first", OF_CLASS("mailbox"),
-     PARAMS({"filter", "string", "see /v1/mailboxes/entries/fields"}))
+     PARAMS({"filter", "string", "see /v1/mailboxes/entries/fields"}, SELECTED_IDS))
 CALL(GET, "/v1/archive/mbox", CONTENTS, NONE, OCTETS, archive_mbox, HERE(STORE),
      "Export the archive in mbox format, oldest first",
-     PARAMS({"filter", "string", "see /v1/archive/fields"}))
+     PARAMS({"filter", "string", "see /v1/archive/fields"}, SELECTED_IDS))
 CALL(GET, "/v1/mailboxes{dn}/{id}/eml", CONTENTS, NONE, OCTETS, entry_eml, HERE(STORE),
      "Export a mailbox entry as an Internet message (.eml)", OF_CLASS("mailbox"))
 CALL(GET, "/v1/archive/{id}/eml", CONTENTS, NONE, OCTETS, archive_eml, HERE(STORE),

@@ -321,6 +321,20 @@ declare namespace Api {
     next: string | null;
   }
 
+  /** A command on mailbox entries. */
+  interface EntryOrder {
+    action: 'read' | 'unread' | 'delete';
+    entries: { mailbox: Dn; id: Id }[];
+  }
+
+  interface EntryOutcome {
+    id: Id;
+    /** `already-done` means that the entry had already been deleted. */
+    outcome: 'done' | 'already-done' | 'failed';
+    /** Why the entry was left unchanged. */
+    error?: string;
+  }
+
   interface Submission {
     originator: string;
     /** The recipients. `alternate` receives the message if it cannot be delivered to `address`. */
@@ -380,6 +394,8 @@ declare namespace Api {
     'GET /v1/mailboxes{dn}': { answer: EntrySummary[] };
     'GET /v1/mailboxes{dn}/{id}': { answer: Entry };
     'DELETE /v1/mailboxes{dn}/{id}': { answer: EntryId };
+    /** The outcomes are in the order of the request. */
+    'POST /v1/mailboxes/orders': { body: EntryOrder; answer: { items: EntryOutcome[] } };
     'GET /v1/remains': { answer: Remains[] };
     'GET /v1/remains/{id}': { answer: EntrySummary[] };
     'POST /v1/remains/{id}/give': { answer: { mailbox: Dn } };

@@ -59,9 +59,11 @@ static unsigned call_mta(struct archive_export *e, struct api_request request)
 
 static bool read_page(struct archive_export *e)
 {
+    const char *selector = request_parameter(e->request, "ids") ? "ids" : "except";
     const struct api_request request = {
         "GET", "/v1/archive?for-action&limit=" PAGE_LIMIT,
         .parameters = {{"filter", request_parameter(e->request, "filter")},
+                       {selector, request_parameter(e->request, selector)},
                        {"cursor", x4_json_text(e->page, "next")}}};
     const unsigned status = call_mta(e, request);
 

@@ -44,28 +44,20 @@ static int delete_named(struct ctl *ctl)
     return worst;
 }
 
-/* The entries of a renamed or removed mailbox are not found either, but may still be stored. */
-static void check_mailbox_exists(struct request *deletion, const char *dn)
+static struct request delete_batch(const struct bulk *b, size_t first, size_t count)
 {
-    struct request r = mailbox_request(deletion->ctl, "GET", dn, NULL);
+    struct request r = request_begin(b->ctl, "POST", "/v1/mailboxes/orders");
+    json_t *entries = json_array();
 
-    buf_text(&r.target, "/entries");
-    request_add(&r, "limit", "1");
-    r.is_quiet = deletion->is_quiet;
-    if (!request_send(&r))
-        deletion->json = json_incref(r.json);
-    deletion->status = request_end(&r);
-}
+    for (size_t i = first; i < first + count; i++) {
+        const json_t *item = json_array_get(b->items, i);
 
-static struct request delete_item(const struct bulk *b, const json_t *item)
-{
-    struct request r = mailbox_request(b->ctl, "DELETE", x4_json_text(item, "mailbox"), NULL);
-
-    buf_printf(&r.target, "/%s", x4_json_text_or(item, "id", ""));
-    r.may_be_unknown = true; /* Its owner may have deleted the entry in the meantime. */
-    r.is_quiet = !b->is_terse;
-    if (request_send(&r) && !r.json)
-        check_mailbox_exists(&r, x4_json_text(item, "mailbox"));
+        json_array_append_new(entries,
+                              json_pack("{s:s, s:s}", "mailbox", x4_json_text(item, "mailbox"),
+                                        "id", x4_json_text(item, "id")));
+    }
+    request_set_json(&r, json_pack("{s:s, s:o}", "action", "delete", "entries", entries));
+    bulk_send(&r);
     return r;
 }
 
@@ -78,6 +70,8 @@ json_t *find_entries(struct bulk *b, struct ctl *source, const char *dn)
         return NULL;
     r = mailbox_request(source, "GET", dn, NULL);
     buf_text(&r.target, "/entries");
+    if (b->apply_batch == delete_batch)
+        request_add(&r, "for-deletion", "1");
     if (request_target(&r))
         rows = bulk_find(b, source, request_target(&r));
     else
@@ -131,10 +125,15 @@ static int delete_matching(struct ctl *ctl, const char *mailbox)
 {
     const struct phrase place = phrase_of(" from %s", mailbox ? mailbox : "these mailboxes");
     struct search in_use = {"/v1/mailboxes/search", "entries>0", .limit = SEARCH_ALL};
-    struct bulk b = {ctl,        "entry",     "entries",       "Permanently delete",   "deleted",
-                     place.text, delete_item, .deletes = true, .count_name = "removed"};
+    struct bulk b = {ctl,
+                     "entry",
+                     "entries",
+                     "Permanently delete",
+                     "deleted",
+                     place.text,
+                     .apply_batch = delete_batch,
+                     .count_name = "removed"};
 
-    b.is_terse = mailbox != NULL; /* Scripts rely on the output of release 0.5. */
     bulk_begin(&b, "entries");
     if (mailbox)
         select_in(&b, resolve(ctl, "mailbox", mailbox, &b.status), NULL);

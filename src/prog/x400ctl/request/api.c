@@ -3,6 +3,7 @@
  * which they can fail. */
 #include "prog/x400ctl/request/request.h"
 
+#include "api/spec/entry_orders.h"
 #include "base/json.h"
 #include "base/units.h"
 #include "os/terminal/terminal.h"
@@ -95,7 +96,9 @@ static int show_refusal(const struct request *r, unsigned http, const json_t *an
     const char *message = x4_json_text(answer, "message");
     const json_t *errors = json_object_get(answer, "errors");
     int64_t more = x4_json_int(answer, "count") - (int64_t)json_array_size(errors);
-    int status = http == 422                  ? EXIT_CONFIG
+    const bool is_ambiguous = x4_json_text_is(answer, "error", API_ERROR_AMBIGUOUS);
+    int status = is_ambiguous                 ? EXIT_USAGE
+                 : http == 422                ? EXIT_CONFIG
                  : http == 403                ? EXIT_DENIED
                  : http >= 502 && http <= 507 ? EXIT_TEMPORARY
                                               : EXIT_REFUSED;

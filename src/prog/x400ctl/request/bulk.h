@@ -5,7 +5,8 @@
  *
  * Each item then gets the same request as in the command for a single item, with the same checks
  * and events. The requests are sent one after the other, which keeps the order of messages, and
- * leaves at most one item in doubt after a failure. A command looks like this:
+ * leaves at most one item in doubt after a failure. Deletions have no order to keep, and are sent
+ * in batches. A command looks like this:
  *
  *     bulk_begin(&b, "archive");
  *     rows = bulk_find(&b, ctl, path);
@@ -26,13 +27,12 @@ struct bulk {
     /* Builds the request for one item, sends it with bulk_send(), and returns it. */
     struct request (*apply)(const struct bulk *b, const json_t *item);
     void *ctx;
+    /* Replaces apply(), for up to API_ENTRIES_AT_ONCE items. The response has their outcomes. */
+    struct request (*apply_batch)(const struct bulk *b, size_t first, size_t count);
     /* The items still match after they have been processed, so the command has --resume. Its
      * requests must have keys by which the server recognizes them for a day. */
     bool is_resumable;
-    bool deletes;        /* An ambiguous time in the filter is refused. */
-    bool skipping_fails; /* A skipped item makes the exit status nonzero. */
-    /* The first failure stops the run, and the report is only the count. apply() prints errors. */
-    bool is_terse;
+    bool skipping_fails;    /* A skipped item makes the exit status nonzero. */
     const char *count_name; /* another name for the count in the JSON output; may be NULL */
 
     /* The remaining members are set by the functions below. */

@@ -2,6 +2,7 @@
 /* Previews, confirms and runs a bulk command (bulk.h), and reports the outcome of every item. */
 #include "prog/x400ctl/request/bulk.h"
 
+#include "api/spec/entry_orders.h"
 #include "os/terminal/terminal.h"
 #include "prog/x400ctl/request/paging.h"
 
@@ -131,50 +132,72 @@ bool bulk_send(struct request *r)
 
 static enum outcome outcome_of(const struct request *r)
 {
-    const bool is_gone = r->may_be_unknown && !r->json;
     const bool is_repeated =
         x4_json_flag(r->json, "repeated") || x4_json_int(r->json, "already-ms");
 
     if (r->status == EXIT_DONE)
-        return is_gone || is_repeated ? ALREADY_DONE : DONE;
+        return is_repeated ? ALREADY_DONE : DONE;
     return r->status == EXIT_NO_DAEMON || r->status == EXIT_TEMPORARY ? UNKNOWN : FAILED;
 }
 
-static enum outcome process(struct bulk *b, json_t *item)
+static void record(json_t *item, enum outcome outcome, const char *error, size_t *counts)
 {
-    struct request r = b->apply(b, item);
-    const enum outcome outcome = outcome_of(&r);
+    if (error)
+        json_object_set_new(item, "error", json_string(error));
+    json_object_set_new(item, "outcome", json_string(outcome_names[outcome]));
+    counts[outcome]++;
+}
 
-    json_object_set(item, "mts-id", json_object_get(r.json, "mts-id"));
-    if (r.status != EXIT_DONE) {
-        json_object_set_new(
-            item, "error",
-            json_string(x4_json_text_or(r.json, "message", "no response from x400d")));
+/* Sends one request, for the items from `first` on, and returns how many items it has covered. */
+static size_t process(struct bulk *b, size_t first, size_t *counts)
+{
+    const size_t left = json_array_size(b->items) - first;
+    const size_t most = b->apply_batch ? API_ENTRIES_AT_ONCE : 1;
+    const size_t count = left < most ? left : most;
+    struct request r = b->apply_batch ? b->apply_batch(b, first, count)
+                                      : b->apply(b, json_array_get(b->items, first));
+
+    if (r.status != EXIT_DONE)
         b->status = r.status;
+    for (size_t i = 0; i < count; i++) {
+        json_t *item = json_array_get(b->items, first + i);
+        const json_t *own = json_array_get(json_object_get(r.json, "items"), i);
+
+        json_object_set(item, "mts-id", json_object_get(r.json, "mts-id"));
+        if (r.status != EXIT_DONE) {
+            record(item, outcome_of(&r),
+                   x4_json_text_or(r.json, "message", "no response from x400d"), counts);
+        } else if (x4_json_text_is(own, "outcome", outcome_names[FAILED])) {
+            record(item, FAILED, x4_json_text(own, "error"), counts);
+            b->status = EXIT_REFUSED;
+        } else if (x4_json_text_is(own, "outcome", outcome_names[ALREADY_DONE])) {
+            record(item, ALREADY_DONE, NULL, counts);
+        } else {
+            record(item, outcome_of(&r), NULL, counts);
+        }
     }
     request_end(&r);
-    return outcome;
+    return count;
 }
 
 /* A refusal concerns only one item. Any other failure stops the run, because later messages would
  * overtake the one that has to be repeated. */
 static void process_all(struct bulk *b, size_t *counts)
 {
-    const bool shows_progress = isatty(STDERR_FILENO) && json_array_size(b->items) > PROGRESS_EVERY;
+    const size_t total = json_array_size(b->items);
+    const bool shows_progress = isatty(STDERR_FILENO) && total > PROGRESS_EVERY;
+    size_t at = 0;
 
     catch_signals();
-    JSON_FOR_AT(i, item, b->items) {
-        const bool is_tolerated = b->status == EXIT_REFUSED && !b->is_terse;
-        const bool may_continue = !is_interrupted && (b->status == EXIT_DONE || is_tolerated);
-        const enum outcome outcome = may_continue ? process(b, item) : NOT_ATTEMPTED;
-
-        json_object_set_new(item, "outcome", json_string(outcome_names[outcome]));
-        counts[outcome]++;
-        if (shows_progress && may_continue && i % PROGRESS_EVERY == 0) {
+    while (at < total && !is_interrupted && (b->status == EXIT_DONE || b->status == EXIT_REFUSED)) {
+        if (shows_progress && at % PROGRESS_EVERY == 0) {
             terminal_command(stderr, "\r");
-            fprintf(stderr, "%zu of %zu ", i, json_array_size(b->items));
+            fprintf(stderr, "%zu of %zu ", at, total);
         }
+        at += process(b, at, counts);
     }
+    for (; at < total; at++)
+        record(json_array_get(b->items, at), NOT_ATTEMPTED, NULL, counts);
     if (shows_progress)
         terminal_command(stderr, "\r\033[K");
     if (is_interrupted && counts[NOT_ATTEMPTED])
@@ -210,8 +233,6 @@ int bulk_run(struct bulk *b)
     process_all(b, counts);
     if (b->ctl->json)
         show_json(b, counts);
-    else if (b->is_terse)
-        print_line(stdout, "%s %s", counted(b, counts[DONE]).text, b->done);
     else
         show_report(b, counts);
     if (b->status == EXIT_DONE && b->skipping_fails && json_object_size(b->skipped))

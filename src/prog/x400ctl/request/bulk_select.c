@@ -26,8 +26,7 @@ static size_t word_length(const char *text)
     return len;
 }
 
-/* Copies the value of since: or until:, and returns its length. A resumable command gets an
- * absolute time, because since:-1h would omit the oldest messages when it is resumed. */
+/* Copies the value of since: or until: as an absolute time, and returns its length. */
 static size_t copy_time(struct bulk *b, const char *value, struct buf *out)
 {
     const size_t len =
@@ -36,19 +35,15 @@ static size_t copy_time(struct bulk *b, const char *value, struct buf *out)
     const bool lacks_closing_quote = *value == '"' && value[len - 1] != '"';
     const struct instant at = instant_read(phrase_of("%.*s", SLICE_ARG(text)).text, b->run_ms, 0);
 
-    /* until:-6m means six minutes. If six months were meant, nearly all mail would be selected. */
-    if (at.may_mean_months && b->deletes && b->status == EXIT_DONE)
-        b->status = complain(
-            EXIT_USAGE,
-            "--filter: ambiguous unit; specify minutes as 6min, or months in days, as 180d");
-    if (b->is_resumable && at.is_valid && !lacks_closing_quote)
+    if (at.is_valid && !lacks_closing_quote)
         buf_printf(out, "\"%.19s.%03dZ\"", utc_text(at.ms).text, (int)(at.ms % SECOND_MS));
     else
         buf_append(out, value, len);
     return len;
 }
 
-static void read_filter(struct bulk *b, const char *text)
+/* For a resumable command, since:-1h would omit the oldest messages when it is resumed. */
+static void fix_times(struct bulk *b, const char *text)
 {
     struct buf out;
 
@@ -99,10 +94,12 @@ void bulk_begin(struct bulk *b, const char *list)
     if (filter && !filter[strspn(filter, " \t\r\n")])
         b->status =
             complain(EXIT_USAGE, "--filter is empty; to select all %s, use until:now", b->many);
-    if (b->is_resumable)
-        identify_run(b);
+    b->filter = filter;
+    if (!b->is_resumable)
+        return;
+    identify_run(b);
     if (filter && b->status == EXIT_DONE)
-        read_filter(b, filter);
+        fix_times(b, filter);
 }
 
 json_t *bulk_find(struct bulk *b, struct ctl *source, const char *path)
