@@ -11,6 +11,8 @@ export interface ButtonProps extends Omit<ButtonHTMLAttributes, 'onClick' | 'dis
   need?: Need;
   /** A text is the reason. */
   disabled?: boolean | string;
+  /** Each click of a double click counts, as when turning pages. */
+  repeats?: boolean;
   /** Until its promise is settled the button is busy; a rejection becomes a toast. */
   onClick?: (event: MouseEvent) => unknown;
 }
@@ -21,10 +23,13 @@ export function sayWhyNot(refusal: ButtonProps['disabled']): void {
 }
 
 /** Disabled by aria-disabled, so that it keeps the focus and the keyboard can reach the reason. */
-export function Button({ kind, small, need, disabled, onClick, title, ...rest }: ButtonProps) {
+export function Button(props: ButtonProps) {
+  const { kind, small, need, disabled, repeats, onClick, title, ...rest } = props;
   const [busy, setBusy] = useState(false);
   const refusal = whyNot(need) ?? disabled;
   function click(event: MouseEvent) {
+    // The first click may have brought another button under the pointer, such as Delete for Stop.
+    if (event.detail > 1 && !repeats) return event.preventDefault();
     sayWhyNot(refusal);
     if (refusal || busy) return event.preventDefault();
     const result = onClick?.(event);

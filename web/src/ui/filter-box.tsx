@@ -166,7 +166,7 @@ export function FilterBox(props: FilterBoxProps) {
           onInput={(event) => edit(event.currentTarget.value)}
           onScroll={(event) => setScrolled(event.currentTarget.scrollLeft)}
           onClick={() => setActive(-1)}
-          onBlur={() => setActive(null)}
+          onBlur={() => (settled ? setActive(null) : leave())}
           onKeyDown={onKeyDown}
         />
         {wrong && <Underline text={text} term={wrong} scrolled={scrolled} />}

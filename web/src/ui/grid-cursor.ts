@@ -24,9 +24,7 @@ export function useCursor(
   }, [moves]);
 
   function select(from: number, to: number, on: boolean) {
-    const range = new Set(ids.slice(Math.max(0, Math.min(from, to)), Math.max(from, to) + 1));
-    const before = selection?.all ? ids : (selection?.ids ?? []);
-    selection?.set(on ? [...before, ...range] : before.filter((other) => !range.has(other)));
+    selection?.tick(ids.slice(Math.max(0, Math.min(from, to)), Math.max(from, to) + 1), on);
   }
   function move(wanted: number, extend = false) {
     const to = Math.max(0, Math.min(wanted, ids.length - 1));
@@ -51,7 +49,7 @@ export function useCursor(
     }[event.key];
     if (step) move(index + step, event.shiftKey);
     else if (event.key === ' ') toggle(index, event.shiftKey);
-    else if (event.key === 'Escape' && (selection?.all || selection?.ids.length)) selection.clear();
+    else if (event.key === 'Escape' && selection?.isEmpty === false) selection.clear();
     else return;
     event.preventDefault();
   }

@@ -72,9 +72,12 @@ export function HeadRow<T>({
           <label>
             <input
               type="checkbox"
-              checked={selection.all}
+              checked={selection.all && !selection.ids.length}
+              disabled={Boolean(selection.lock)}
               indeterminate={selection.ids.length > 0}
-              onChange={selection.all ? selection.clear : selection.selectAll}
+              onChange={
+                selection.all && !selection.ids.length ? selection.clear : selection.selectAll
+              }
             />
             <span class="unseen">Select all</span>
           </label>
@@ -134,7 +137,11 @@ export function Cells<T>({ columns, row }: { columns: readonly Column<T>[]; row:
   );
 }
 
-export function Tick({ checked, toggle }: { checked: boolean; toggle: (range: boolean) => void }) {
+export function Tick(props: {
+  selection: Selection;
+  id: string;
+  toggle: (range: boolean) => void;
+}) {
   return (
     <div role="gridcell" class="grid-tick">
       <label>
@@ -142,8 +149,9 @@ export function Tick({ checked, toggle }: { checked: boolean; toggle: (range: bo
           type="checkbox"
           aria-label="Select"
           tabIndex={-1}
-          checked={checked}
-          onClick={(event) => toggle(event.shiftKey)}
+          checked={props.selection.has(props.id)}
+          disabled={Boolean(props.selection.lock)}
+          onClick={(event) => props.toggle(event.shiftKey)}
         />
       </label>
     </div>

@@ -127,7 +127,7 @@ function Row<T>(props: GridProps<T> & { line: Line<T>; index: number; cursor: Cu
       onKeyDown={onKeyDown}
     >
       {selection && (
-        <Tick checked={selection.has(line.id)} toggle={(range) => cursor.toggle(index, range)} />
+        <Tick selection={selection} id={line.id} toggle={(range) => cursor.toggle(index, range)} />
       )}
       <Cells columns={props.columns} row={line.row} />
     </div>

@@ -2,51 +2,83 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { count } from '../format';
+import type { Resource } from '../resource';
 import { Button } from './button';
 
 export interface Selection {
-  /** The ticked rows; empty if `all`. */
-  ids: readonly string[];
-  /** All that match, loaded or not. */
+  /** All that match, loaded or not, apart from `ids`. */
   all: boolean;
+  /** The ticked rows or, if `all`, the unticked ones. */
+  ids: readonly string[];
+  isEmpty: boolean;
+  /** Why nothing can be selected or acted on at present. */
+  lock?: string;
   has: (id: string) => boolean;
-  set: (ids: Iterable<string>) => void;
+  tick: (ids: readonly string[], on: boolean) => void;
   selectAll: () => void;
   clear: () => void;
 }
 
+/** While a list loads, or after an error, its rows may be those of another filter. */
+function lockOf(list?: Resource<unknown>) {
+  if (list?.error) return list.error.body.filter ? 'Correct the filter first' : list.error.message;
+  return list?.loading ? 'The list is loading' : undefined;
+}
+
 /** It ends when `scope`, usually the filter, changes: "all" must never come to mean other rows. */
-export function useSelection(scope = ''): Selection {
+export function useSelection(scope = '', list?: Resource<unknown>): Selection {
   const none = { scope, all: false, ids: new Set<string>() };
   const [state, setState] = useState(none);
   if (state.scope !== scope) setState(none);
   const { ids, all } = state.scope === scope ? state : none;
+  const lock = lockOf(list);
+  function tick(changed: readonly string[], on: boolean) {
+    const next = new Set(ids);
+    for (const id of changed) next[on === all ? 'delete' : 'add'](id);
+    if (!lock) setState({ scope, all, ids: next });
+  }
   return {
-    ids: [...ids],
     all,
-    has: (id) => all || ids.has(id),
-    set: (next) => setState({ ...none, ids: new Set(next) }),
-    selectAll: () => setState({ ...none, all: true }),
+    ids: [...ids],
+    isEmpty: !all && !ids.size,
+    lock,
+    has: (id) => all !== ids.has(id),
+    tick,
+    selectAll: () => setState({ ...none, all: !lock }),
     clear: () => setState(none),
   };
 }
 
-/** "2 selected, all 31 that match"; the children are the actions. */
+export const selectedOf = ({ all, ids }: Selection, total: number): number =>
+  all ? Math.max(0, total - ids.length) : ids.length;
+
+function selectedText(selection: Selection, total?: number): string {
+  const { all, ids } = selection;
+  if (all && total === undefined) return `All matches${ids.length ? ` but ${ids.length}` : ''}`;
+  const selected = selectedOf(selection, total ?? 0);
+  return selected ? count(selected) : 'None';
+}
+
+/** "2 selected, select all 31"; the children are the actions. */
 export function SelectionBar(props: {
   selection: Selection;
-  total: number;
+  /** Absent if the list would have to be searched to its end. */
+  total?: number;
   children: ComponentChildren;
 }) {
   const { selection, total } = props;
-  const selected = selection.all ? total : selection.ids.length;
+  const isWhole =
+    total === undefined
+      ? selection.all && !selection.ids.length
+      : selectedOf(selection, total) >= total;
   return (
     <div class="selection-bar row">
       <span class="dim" role="status">
-        {selected ? count(selected) : 'None'} selected
+        {selectedText(selection, total)} selected
       </span>
-      {selected < total && (
+      {!isWhole && !selection.lock && (
         <Button kind="quiet" small onClick={selection.selectAll}>
-          Select all {count(total)}
+          Select all {total === undefined ? 'matches' : count(total)}
         </Button>
       )}
       <div class="actions">{props.children}</div>

@@ -48,7 +48,7 @@ test('handle many cases, and resend their messages', async (world) => {
   await selectAgain();
   await ada.click('Resend 2 messages');
   await ada.sees('1 of 2 messages resent');
-  await ada.sees('1 had already been resent, and was not resent again');
+  await ada.sees('1 had already been resent');
   await ada.check('bulk-repeated');
   await until('the centre has only the other one', () => plans() === '123132');
   await selectAgain();
@@ -118,23 +118,23 @@ test('resend archived mail despite a lost response, and delete it everywhere', a
   await ada.open('/mailboxes');
   await ada.click('Delete mail…');
   await ada.field('Messages to delete').fill('until:-6m');
-  await ada.sees('Ambiguous unit');
+  await ada.click('Search');
+  await ada.sees('ambiguous unit');
   await ada.field('Messages to delete').fill('subject:salaries');
   await ada.click('Search');
   await ada.sees(/4 from .*: Salaries/);
   await ada.sees('2 in tower');
   await ada.check('bulk-delete');
   await ada.click('Delete 4 entries');
-  await ada.sees('4 of 4 entries deleted');
+  await ada.sees('4 entries deleted');
   assert.deepEqual(await lengths(), [...before.slice(1), ...before.slice(1)]);
 
   await mta.fill({ to: mta.user('bob'), count: 101 });
-  await ada.click('Close');
   await ada.click('Delete mail…');
   await ada.type('from:smith');
   await ada.click('Search');
   await ada.type('101', ada.field('Type 101 to confirm'));
   await ada.click('Delete 101 entries');
   await ada.confirmPassword();
-  await ada.sees('101 of 101 entries deleted');
+  await ada.sees('101 entries deleted');
 });

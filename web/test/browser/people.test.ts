@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page People: lists and their members, absences, and somebody who leaves.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from '../harness';
 import { until } from '../harness/process';
 
@@ -129,13 +129,13 @@ test('job: see sizes, send again, export, and erase somebody', async (world) => 
   await ada.click(ada.row(/^bob.* B of 500/));
   await ada.click(ada.row(/Lunch/));
   await ada.click('Send again…');
-  await ada.click('Send again');
+  await ada.click('Resend 1 message');
   await ada.sees('2 entries');
   await ada.check('sent again');
   await ada.click('Send again…');
   await ada.field('To').fill('ann');
-  await ada.click('Send again');
-  await ada.seesNo('Send this message again?');
+  await ada.click('Resend 1 message');
+  await ada.seesNo(ada.role('dialog'));
   await until('Ann has it', async () =>
     JSON.stringify(await london.ctl('mailbox', 'list', 'ann')).includes('"kind":"message"'),
   );
@@ -143,9 +143,7 @@ test('job: see sizes, send again, export, and erase somebody', async (world) => 
     ['Save as EML', 1],
     ['Save as mbox', 2],
   ] as const) {
-    const text = await ada.page
-      .getByRole('link', { name })
-      .evaluate(async (link: HTMLAnchorElement) => (await fetch(link.href)).text());
+    const text = readFileSync(await ada.download(name), 'utf8');
     assert.equal(text.match(/^Subject: Lunch/gm)?.length, mails);
   }
   await london.ctl('set', 'ann', 'size-quota=1M');

@@ -20,10 +20,14 @@ test('a connector is traced, and the trace is downloaded and deleted', async (wo
   await ada.check('start a trace');
   await ada.click('Start trace');
   await ada.sees(ada.row(/recording.*to-paris-\d+-\d+/));
+  await ada.sees('only new connections are recorded');
   await london.ctl('ping', 'to-paris');
+  await ada.seesNo('only new connections are recorded');
   await ada.check('traces');
   await ada.click('Stop');
   await ada.sees(ada.row(/stopped.*to Paris.*KiB1/));
+  // The second click of a double click on Stop arrives at Delete.
+  await ada.button('Delete').dispatchEvent('click', { detail: 2 });
   const capture = await downloadBy(ada, 'Download');
   assert.ok(capture.startsWith('\n\r\r\n') && capture.includes('********'));
   await ada.click('Delete');

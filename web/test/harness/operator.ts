@@ -95,6 +95,12 @@ export class Operator {
     await action();
   }
 
+  /** One act: a click that downloads a file, whose path it returns. */
+  async download(target: Name): Promise<string> {
+    const [file] = await Promise.all([this.page.waitForEvent('download'), this.click(target)]);
+    return file.path();
+  }
+
   /** Two acts: answers the question for the password. */
   async confirmPassword(): Promise<void> {
     const dialog = this.role('dialog', 'Confirm your identity');

@@ -3,9 +3,9 @@
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
 import { Checkbox, SelectField, TextField } from '../../ui';
-import { BulkBar, type ListProps, type SelectedProps } from '../bulk/bar';
+import type { SelectedProps } from '../bulk/bar';
 import { BulkDialog, RESEND } from '../bulk/dialog';
-import { A_COPY, type Item } from '../bulk/plan';
+import { A_COPY, oneByOne, type Item } from '../bulk/plan';
 import { ordersGiven, WORLDS } from './orders';
 
 type Props<T> = SelectedProps<T> & { gateway: string };
@@ -13,8 +13,10 @@ type Props<T> = SelectedProps<T> & { gateway: string };
 /** The key of x400ctl aftn again --filter. The gateway remembers each user's keys for a day. */
 const RESEND_KEY = 'bulk-0';
 
-const sender = (gateway: string, order: Api.AftnOrder) => (key: string) =>
-  call('POST /v1/aftn/orders', { query: { gateway }, body: { ...order, key } });
+const sender = (gateway: string) =>
+  oneByOne((order: Api.AftnOrder, key) =>
+    call('POST /v1/aftn/orders', { query: { gateway }, body: { ...order, key } }),
+  );
 
 const thenReload = (onDone: () => void) => () => {
   onDone();
@@ -38,10 +40,10 @@ function Addressees(props: { value: string; onChange: (value: string) => void })
   );
 }
 
-function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
+export function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
   const [addressees, setAddressees] = useState('');
   const [isForced, setForced] = useState(false);
-  function plan(rows: Api.AftnEntry[]): Item[] {
+  function plan(rows: Api.AftnEntry[]): Item<Api.AftnOrder>[] {
     const replacement = addressees.toUpperCase().match(/\w+/g);
     const draft = { addressees: replacement?.join(' ') };
     const covered = new Set<string>();
@@ -66,7 +68,7 @@ function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
         group: `${e.priority ?? ''} to the ${e.direction === 'to-aftn' ? 'AFTN' : 'AMHS'}${note}`,
         addresses: addressesOf(e),
         skip: e['bulk-skip'] ?? (cover(e, to) ? undefined : A_COPY),
-        apply: sender(gateway, { action: 'again', entry: first, draft }),
+        request: { action: 'again', entry: first, draft },
       };
     });
   }
@@ -75,6 +77,7 @@ function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
       words={RESEND}
       list="journal"
       plan={plan}
+      sender={sender(gateway)}
       resumeAs={`${location.pathname} ${addressees.trim()}`}
       fixedKey={isForced ? undefined : RESEND_KEY}
       onDone={thenReload(onDone)}
@@ -88,27 +91,6 @@ function ResendEntries({ gateway, onDone, ...rest }: Props<Api.AftnEntry>) {
         onChange={setForced}
       />
     </BulkDialog>
-  );
-}
-
-export function JournalBar({
-  gateway,
-  filter,
-  selection,
-  shown,
-}: ListProps<Api.AftnEntry> & { gateway: string }) {
-  return (
-    <BulkBar
-      label="Send again…"
-      need="operate"
-      selection={selection}
-      shown={shown}
-      id={(e) => e.entry}
-      load={(query, signal) =>
-        call('GET /v1/aftn/journal', { query: { ...query, gateway, filter }, signal })
-      }
-      dialog={(selected) => <ResendEntries gateway={gateway} {...selected} />}
-    />
   );
 }
 
@@ -135,7 +117,7 @@ export function HandleCases({ gateway, onDone, ...rest }: Props<Api.AftnCase>) {
   });
   const lacksCorrection = action === 'correct' && !draft.addressees && !draft.into;
   // Alarms are listed first, but messages must be sent in their original order.
-  const plan = (rows: Api.AftnCase[]): Item[] =>
+  const plan = (rows: Api.AftnCase[]): Item<Api.AftnOrder>[] =>
     [...rows]
       .sort((a, b) => Number(a.case) - Number(b.case))
       .map((c) => ({
@@ -144,13 +126,14 @@ export function HandleCases({ gateway, onDone, ...rest }: Props<Api.AftnCase>) {
         group: `“${c.title}”`,
         addresses: c.message && addressesOf(c.message),
         skip: whySkipped(c, action),
-        apply: sender(gateway, { action, case: c.case, draft, comment: comment || undefined }),
+        request: { action, case: c.case, draft, comment: comment || undefined },
       }));
   return (
     <BulkDialog
       words={HANDLE}
       list="cases"
       plan={plan}
+      sender={sender(gateway)}
       isDestructive
       disabled={
         action ? lacksCorrection && 'Change the addressees or the network' : 'Choose an action'

@@ -16,11 +16,11 @@ import {
   State,
   Text,
   Time,
-  useSelection,
   type Column,
   type Tone,
 } from '../../ui';
 import { BulkBar } from '../bulk/bar';
+import { useRowSelection } from '../bulk/rows';
 import { AftnMap } from '../directory/aftn-map';
 import { usePaging } from '../mailboxes/paging';
 import { HandleCases } from './bulk';
@@ -155,7 +155,7 @@ export function Cases({ gateway, others, tab, id }: Props & { others: Api.Gatewa
   const noCase = others.length ? `No cases for ${gateway.name}` : 'No cases';
   const filter = param('q').trim();
   const fields = useApi('GET /v1/aftn/cases/fields').data;
-  const load = (query: Query, signal: AbortSignal) =>
+  const load = (query: Query, signal?: AbortSignal) =>
     call('GET /v1/aftn/cases', {
       query: { ...query, gateway: gateway.name, closed, filter },
       signal,
@@ -166,7 +166,13 @@ export function Cases({ gateway, others, tab, id }: Props & { others: Api.Gatewa
     [ordersGiven.value, gateway.channel?.cases],
     { countable: false },
   );
-  const selection = useSelection(`${filter} ${list.view}`);
+  const selection = useRowSelection({
+    filter,
+    list,
+    load,
+    id: (c) => c.case,
+    ms: (c) => c['time-ms'],
+  });
   const maySelect = !closed && !id;
   const nothing = `${noCase} ${closed ? 'have been closed' : 'need attention'}`;
   // The grid has no `view`, so that a new alarm comes to the top even under the pointer.
@@ -205,13 +211,14 @@ export function Cases({ gateway, others, tab, id }: Props & { others: Api.Gatewa
       </Loaded>
       {maySelect && (
         <BulkBar
-          label="Handle…"
           need="operate"
           selection={selection}
-          shown={list.data?.items}
-          id={(c) => c.case}
-          load={load}
-          dialog={(selected) => <HandleCases gateway={gateway.name} {...selected} />}
+          actions={[
+            {
+              label: 'Handle…',
+              dialog: (chosen) => <HandleCases gateway={gateway.name} {...chosen} />,
+            },
+          ]}
         />
       )}
       {pager}

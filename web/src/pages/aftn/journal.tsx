@@ -3,7 +3,7 @@
 // through both worlds, and the export.
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { call, type Answer } from '../../api';
-import { plural, withQuery } from '../../format';
+import { plural, withQuery, type Query } from '../../format';
 import { useApi } from '../../resource';
 import { param } from '../../router';
 import {
@@ -23,12 +23,13 @@ import {
   Text,
   Time,
   toast,
-  useSelection,
   type Column,
 } from '../../ui';
+import { BulkBar, type SelectedProps } from '../bulk/bar';
+import { useRowSelection } from '../bulk/rows';
 import { usePaging } from '../mailboxes/paging';
 import { TimeLine } from '../track/timeline';
-import { JournalBar } from './bulk';
+import { ResendEntries } from './bulk';
 import { Actions, ordersGiven } from './orders';
 import { Tracked } from './tracked';
 
@@ -206,13 +207,18 @@ async function exportJournal(
   toast(`Exported ${plural(entries, 'entry', 'entries')} from ${gateways.join(', ')}`);
 }
 
-function ExportButton({ gateways, filter }: { gateways: string[]; filter: string }) {
+function ExportButton(props: { gateways: string[]; filter: string; hasSelection: boolean }) {
+  const { gateways, filter, hasSelection } = props;
   const [exported, setExported] = useState(0);
   return (
     <>
       <Button
         need="contents"
-        disabled={!gateways.length && 'Nothing to export'}
+        disabled={
+          hasSelection
+            ? 'The export covers all matches. Clear the selection first'
+            : !gateways.length && 'Nothing to export'
+        }
         onClick={() => exportJournal(gateways, filter, setExported).finally(() => setExported(0))}
       >
         {filter ? 'Export results' : 'Export all'}
@@ -229,17 +235,27 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
   const [tracking, setTracking] = useState<string>();
   const [hits, setHits] = useState<Record<string, boolean>>({});
   const fields = useApi('GET /v1/aftn/journal/fields').data;
-  const { list, pager } = usePaging(
-    { filter, sort: '' },
-    async (query, signal) => {
-      const page = await call('GET /v1/aftn/journal', { query: { ...query, gateway }, signal });
-      setTracking(page.tracking);
-      return page;
-    },
-    [ordersGiven.value],
-    { countable: false },
-  );
-  const selection = useSelection(`${filter} ${list.view}`);
+  async function load(query: Query, signal?: AbortSignal) {
+    const page = await call('GET /v1/aftn/journal', { query: { ...query, gateway }, signal });
+    setTracking(page.tracking);
+    return page;
+  }
+  const { list, pager } = usePaging({ filter, sort: '' }, load, [ordersGiven.value], {
+    countable: false,
+  });
+  const selection = useRowSelection({
+    filter,
+    list,
+    load,
+    id: (e) => e.entry,
+    ms: (e) => e['time-ms'],
+  });
+  const resend = {
+    label: 'Send again…',
+    dialog: (chosen: SelectedProps<Api.AftnEntry>) => (
+      <ResendEntries gateway={gateway} {...chosen} />
+    ),
+  };
   const nothing = q ? `No matching entries in the journal of ${gateway}` : 'The journal is empty';
   const withHits = [
     ...(list.data?.items.length ? [gateway] : []),
@@ -283,10 +299,10 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
           </>
         )}
       </Loaded>
-      {!id && <JournalBar {...{ gateway, filter, selection }} shown={list.data?.items} />}
+      {!id && <BulkBar need="operate" selection={selection} actions={[resend]} />}
       <div class="row">
         {pager}
-        <ExportButton gateways={withHits} filter={filter} />
+        <ExportButton gateways={withHits} filter={filter} hasSelection={!selection.isEmpty} />
       </div>
     </Split>
   );

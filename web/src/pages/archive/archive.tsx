@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The archive of the mailboxes' mail: its search, and the export of what was found.
 import { useState } from 'preact/hooks';
-import { apiUrl, call } from '../../api';
-import { count, nameOf, plural, size, withQuery } from '../../format';
+import { call } from '../../api';
+import { count, nameOf, plural, size, withQuery, type Query } from '../../format';
 import { live } from '../../live';
 import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
@@ -20,24 +20,27 @@ import {
   Notice,
   PageHead,
   Split,
-  startDownload,
   State,
   Text,
   Time,
-  useSelection,
   type Column,
 } from '../../ui';
+import { BulkBar, type SelectedProps } from '../bulk/bar';
+import { useRowSelection, type RowSelection } from '../bulk/rows';
 import { Review } from '../changes/review';
 import { fieldHref } from '../connectors/links';
 import { Correspondent } from '../correspondent';
+import { CHANGE } from '../mailboxes/entry-actions';
 import { usePaging } from '../mailboxes/paging';
 import { RowLabel } from '../message/label';
 import { asFilter } from '../track/filter';
 import { ArchivedMessage } from './entry';
-import { ArchiveBar } from './resend';
+import { ResendDialog } from './resend';
 
 type Row = Api.ArchiveEntry;
 type Keeping = Pick<Api.ArchivePage, 'enabled' | 'retention-days'>;
+
+const idOf = (row: Row) => row.id;
 
 const EXPORT = ['archive', 'export', '--directory', 'x400-archive'];
 const CHIPS = {
@@ -47,6 +50,10 @@ const CHIPS = {
   Received: 'direction:received',
   'Messages only': 'kind:message',
 };
+
+const ACTIONS = [
+  { label: 'Send again…', dialog: (props: SelectedProps<Row>) => <ResendDialog {...props} /> },
+];
 
 function subjectOf(row: Row) {
   if (row.damaged) return <State tone="bad">damaged in the store</State>;
@@ -150,25 +157,27 @@ function Nothing({ q, keeping, server }: { q: string; keeping: Keeping; server: 
   );
 }
 
-/**
- * The browser streams the file to the disk whatever its size. It would show a refused filter only as
- * a failed download, so the filter is checked first.
- */
-async function save(name: string, path: string, filter: string) {
-  await call('GET /v1/archive', { query: { filter, limit: 1, 'for-action': true } });
-  startDownload(name, apiUrl(path, { query: { filter } }));
-}
-
-function Export({ filter, refusal }: { filter: string; refusal: string | false }) {
-  const name = `x400-archive-${iso(Date.now()).slice(0, 10)}.tar`;
+/** The browser streams the file to the disk, whatever its size. */
+function Export({ selection }: { selection: RowSelection<Row> }) {
+  const name = `x400-archive-${iso(Date.now()).slice(0, 10)}`;
+  const disabled = selection.lock ?? (!selection.hasRows && 'Nothing to export');
+  const matches = selection.filter ? 'results' : 'all';
   return (
-    <Button
-      disabled={refusal}
-      title="Download a tar file with the original messages (BER) and an index"
-      onClick={() => save(name, '/export/archive', filter)}
-    >
-      {filter ? 'Export results' : 'Export all'}
-    </Button>
+    <>
+      <Button
+        disabled={disabled}
+        title="Download a tar file with the original messages (BER) and an index"
+        onClick={() => selection.download(`${name}.tar`, '/export/archive')}
+      >
+        Export {selection.isEmpty ? matches : 'selected'}
+      </Button>
+      <Button
+        disabled={disabled}
+        onClick={() => selection.download(`${name}.mbox`, '/v1/archive/mbox')}
+      >
+        Save as mbox
+      </Button>
+    </>
   );
 }
 
@@ -178,17 +187,15 @@ function Search({ id }: { id?: Api.Id }) {
   const server = live.status.value?.server ?? '';
   const [keeping, setKeeping] = useState<Keeping>();
   const fields = useApi('GET /v1/archive/fields').data;
-  const { list, pager } = usePaging(
-    { filter, sort: '' },
-    async (query, signal) => {
-      const page = await call('GET /v1/archive', { query, signal });
-      setKeeping(page);
-      return page;
-    },
-    [live.revision.value],
-    { audited: true },
-  );
-  const selection = useSelection(`${filter} ${list.view}`);
+  async function load(query: Query, signal?: AbortSignal) {
+    const page = await call('GET /v1/archive', { query, signal });
+    setKeeping(page);
+    return page;
+  }
+  const { list, pager } = usePaging({ filter, sort: '' }, load, [live.revision.value], {
+    audited: true,
+  });
+  const selection = useRowSelection({ filter, list, load, id: idOf, ms: (row) => row['time-ms'] });
   const isEmpty = !list.data?.items.length;
   const isUnused = keeping?.enabled === false && isEmpty && !q;
   const retention = keeping?.enabled && (
@@ -201,12 +208,7 @@ function Search({ id }: { id?: Api.Id }) {
       <PageHead title="Archive" note={list.loading ? 'searching…' : retention}>
         <CopyAsCtl args={filter ? [...EXPORT, '--filter', filter] : EXPORT} />
         <Button onClick={list.reload}>Refresh</Button>
-        <Export filter={filter} refusal={(isEmpty || Boolean(list.error)) && 'Nothing to export'} />
-        {!isEmpty && !list.error && (
-          <Button onClick={() => save('x400-archive.mbox', '/v1/archive/mbox', filter)}>
-            Save as mbox
-          </Button>
-        )}
+        <Export selection={selection} />
       </PageHead>
       {keeping?.enabled === false && !isUnused && (
         <Notice tone="warn" actions={<TurnOn server={server} />}>
@@ -228,7 +230,7 @@ function Search({ id }: { id?: Api.Id }) {
             label="Archive"
             columns={COLUMNS}
             rows={items}
-            id={(row) => row.id}
+            id={idOf}
             href={(row) => withQuery(`/archive/${row.id}`, { q })}
             current={id}
             view={list.view}
@@ -237,7 +239,7 @@ function Search({ id }: { id?: Api.Id }) {
           />
         )}
       </Loaded>
-      {!id && <ArchiveBar {...{ filter, selection }} shown={list.data?.items} />}
+      {!id && <BulkBar need={CHANGE} selection={selection} actions={ACTIONS} />}
       {pager}
     </Split>
   );

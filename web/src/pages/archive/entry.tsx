@@ -5,7 +5,6 @@ import { count, nameOf, withQuery } from '../../format';
 import { useApi } from '../../resource';
 import { param, withParams } from '../../router';
 import { Facts, Loaded, PageHead, Tabs, Text, Time } from '../../ui';
-import { Resend } from '../mailboxes/resend';
 import {
   EnvelopeFacts,
   hasContent,
@@ -18,6 +17,7 @@ import '../message/message.css';
 import { Label, Signature } from '../message/label';
 import { Octets } from '../message/octets';
 import { Download, Reading, useReading } from '../message/reading';
+import { Resend } from './resend';
 
 function firstRecipient({ recipients: [first, ...others] = [] }: Api.Envelope): string {
   return shortAddress(first?.address) + (others.length ? ` and ${count(others.length)} more` : '');
@@ -80,6 +80,12 @@ function Whose({ entry }: { entry: Api.ArchivedEnvelope }) {
   );
 }
 
+function resendable({ direction = 'received', envelope, ...entry }: Api.ArchivedEnvelope) {
+  // The envelope does not say which of its recipients a received entry belongs to.
+  const to = direction === 'sent' ? (envelope.recipients ?? []).map(({ address }) => address) : [];
+  return { ...entry, direction, originator: envelope.originator, to, recipients: to.length };
+}
+
 export function ArchivedMessage({ id }: { id: Api.Id }) {
   const entry = useApi('GET /v1/archive/{id}/envelope', { path: { id } });
   const up = { href: withQuery('/archive', { q: param('q') }), label: 'Archive' };
@@ -90,9 +96,7 @@ export function ArchivedMessage({ id }: { id: Api.Id }) {
         {entry.data && (
           <Download source={`/v1/archive/${id}/eml`} name={`${id}.eml`} label="Save as EML" />
         )}
-        {entry.data?.envelope.kind === 'message' && (
-          <Resend id={id} wasSent={entry.data.direction === 'sent'} />
-        )}
+        {entry.data?.envelope.kind === 'message' && <Resend row={resendable(entry.data)} />}
       </PageHead>
       <Loaded resource={entry}>{(data) => <Opened {...data} />}</Loaded>
     </>

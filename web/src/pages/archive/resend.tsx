@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Resends many archived messages.
+// Resends messages from the archive or from a mailbox.
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
 import { useApi, useSettled } from '../../resource';
-import { TextField } from '../../ui';
-import { BulkBar, type ListProps, type SelectedProps } from '../bulk/bar';
+import { Button, TextField } from '../../ui';
+import type { SelectedProps } from '../bulk/bar';
 import { BulkDialog, RESEND } from '../bulk/dialog';
-import { A_COPY, type Item } from '../bulk/plan';
+import { A_COPY, oneByOne, type Item } from '../bulk/plan';
+import { mailboxChanges } from '../mailboxes/draft';
 import { CHANGE } from '../mailboxes/entry-actions';
 
-type Row = Api.ArchiveEntry;
+type Row = Pick<
+  Api.ArchiveEntry,
+  'id' | 'time-ms' | 'direction' | 'originator' | 'to' | 'recipients'
+> &
+  Partial<Pick<Api.ArchiveEntry, 'kind' | 'mts-id' | 'content-length' | 'redirected-from'>>;
 
 const RECIPIENTS = { sent: 'to all original recipients', received: 'to the local recipient only' };
 
@@ -20,8 +25,7 @@ const messageKey = (row: Row) => `${row['content-length']} ${row['mts-id']}`;
  * A message has an entry for its local sender and for each local recipient. One of them stands for
  * all others if it is the sender's, or if the recipients are replaced.
  */
-function plan(rows: Row[], address?: string): Item[] {
-  const body = address ? { recipients: [{ address }] } : {};
+function plan(rows: Row[], address?: string): Item<Api.Id>[] {
   const representatives = new Map(
     rows.filter((row) => address || row.direction === 'sent').map((row) => [messageKey(row), row]),
   );
@@ -43,30 +47,35 @@ function plan(rows: Row[], address?: string): Item[] {
     group: address ? `to ${address}` : RECIPIENTS[row.direction],
     addresses: {
       from: row.originator,
-      to: row.to,
-      isCut: row.direction === 'sent' && row.recipients > row.to.length,
+      to: address ? [address] : row.to,
+      isCut: !address && row.direction === 'sent' && row.recipients > row.to.length,
     },
     skip: whySkipped(row),
-    apply: (key) =>
-      call('POST /v1/archive/{id}/resend', {
-        path: { id: row.id },
-        headers: { 'Idempotency-Key': `${key}-${row.id}` },
-        body,
-      }),
+    request: row.id,
   }));
 }
 
-function ResendArchived(props: SelectedProps<Row>) {
+/** The rows are from the mailbox `dn`, or from the archive if `dn` is not set. */
+export function ResendDialog({ dn, ...props }: SelectedProps<Row> & { dn?: Api.Dn }) {
   const [to, setTo] = useState('');
-  const text = useSettled(to);
+  const text = useSettled(to.trim());
   const meant = useApi('GET /v1/address', text ? { query: { text } } : null);
+  const address = meant.data?.address;
+  const sender = oneByOne((id: Api.Id, key) =>
+    call(dn ? 'POST /v1/mailboxes{dn}/{id}/resend' : 'POST /v1/archive/{id}/resend', {
+      path: { dn: dn ?? '', id },
+      headers: { 'Idempotency-Key': `${key}-${id}` },
+      body: address ? { recipients: [{ address }] } : {},
+    }),
+  );
   return (
     <BulkDialog
       words={RESEND}
       list="archive"
-      plan={(rows) => plan(rows, meant.data?.address)}
-      resumeAs={`${location.pathname} ${meant.data?.address ?? ''}`}
-      disabled={text !== to || meant.loading || Boolean(meant.error)}
+      plan={(rows) => plan(rows, address)}
+      sender={sender}
+      resumeAs={`${location.pathname} ${address ?? ''}`}
+      disabled={text !== to.trim() || meant.loading || Boolean(meant.error)}
       {...props}
     >
       <p class="dim">New copies are sent on behalf of the original senders, oldest first.</p>
@@ -81,16 +90,21 @@ function ResendArchived(props: SelectedProps<Row>) {
   );
 }
 
-export function ArchiveBar({ filter, selection, shown }: ListProps<Row>) {
+export function Resend({ dn, row }: { dn?: Api.Dn; row: Row }) {
+  const [isOpen, setOpen] = useState(false);
   return (
-    <BulkBar
-      label="Send again…"
-      need={CHANGE}
-      selection={selection}
-      shown={shown}
-      id={(row) => row.id}
-      load={(query, signal) => call('GET /v1/archive', { query: { ...query, filter }, signal })}
-      dialog={(selected) => <ResendArchived {...selected} />}
-    />
+    <>
+      <Button need={CHANGE} onClick={() => setOpen(true)}>
+        Send again…
+      </Button>
+      {isOpen && (
+        <ResendDialog
+          dn={dn}
+          rows={{ data: [row], loading: false }}
+          onClose={() => setOpen(false)}
+          onDone={() => mailboxChanges.value++}
+        />
+      )}
+    </>
   );
 }

@@ -1,81 +1,65 @@
 // SPDX-License-Identifier: Apache-2.0
-// The selection bar of a list whose total is not known until it has been searched to its end.
+// The selection bar of a list that is shown a page at a time, and the dialogs of its actions.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { count, type Query } from '../../format';
+import type { Query } from '../../format';
 import { useLoad, type Resource } from '../../resource';
 import type { Need } from '../../session';
-import { Button, type Selection } from '../../ui';
-import { allRows } from './plan';
+import { Button, SelectionBar } from '../../ui';
+import type { RowSelection } from './rows';
 
 export interface SelectedProps<T> {
-  /** In the order of the list. */
-  rows: Resource<T[]>;
+  /** Newest first. */
+  rows: Pick<Resource<T[]>, 'data' | 'error' | 'loading'>;
+  filter?: string;
   onClose: () => void;
+  /** Called before onClose, unless the dialog was cancelled. */
   onDone: () => void;
 }
 
-export interface ListProps<T> {
-  filter: string;
-  selection: Selection;
-  shown?: T[];
-}
-
-interface BulkBarProps<T> extends Omit<ListProps<T>, 'filter'> {
+interface Action<T> {
   label: string;
-  need: Need;
-  id: (row: T) => string;
-  /** Loads a page of the rows that match the filter. */
-  load: (query: Query, signal: AbortSignal) => Promise<{ items: T[]; next: string | null }>;
+  /** Further parameters of the search for all matches. */
+  query?: Query;
   dialog: (props: SelectedProps<T>) => ComponentChildren;
 }
 
-export function BulkBar<T>({
-  label,
-  need,
-  selection,
-  shown = [],
-  id,
-  load,
-  dialog,
-}: BulkBarProps<T>) {
-  const [chosen, choose] = useState<T[] | 'all'>();
-  const ticked = shown.filter((row) => selection.has(id(row)));
-  const rows = useLoad(chosen ? 'selection' : null, async (signal) =>
-    Array.isArray(chosen)
-      ? chosen
-      : await allRows((query) => load({ ...query, 'for-action': true }, signal)),
+export function BulkBar<T>(props: {
+  need: Need;
+  selection: RowSelection<T>;
+  total?: number;
+  actions: Action<T>[];
+  /** Further buttons. */
+  children?: ComponentChildren;
+}) {
+  const { need, selection, total } = props;
+  const [chosen, choose] = useState<Action<T> & { selection: RowSelection<T> }>();
+  const rows = useLoad(chosen?.label ?? null, async (signal) =>
+    chosen ? chosen.selection.rows(signal, chosen.query) : [],
   );
-  const number = ticked.length ? count(ticked.length) : 'None';
+  const disabled = selection.lock ?? (selection.isEmpty && 'Select rows first');
   return (
     <>
-      {shown.length > 0 && (
-        <div class="selection-bar row">
-          <span class="dim" role="status">
-            {selection.all ? 'All matches' : number} selected
-          </span>
-          {!selection.all && (
-            <Button kind="quiet" small onClick={selection.selectAll}>
-              Select all matches
-            </Button>
-          )}
-          <div class="actions">
+      {selection.hasRows && (
+        <SelectionBar {...{ selection, total }}>
+          {props.children}
+          {props.actions.map((action) => (
             <Button
-              need={need}
-              disabled={!ticked.length && 'Select rows first'}
-              onClick={() => choose(selection.all ? 'all' : ticked)}
+              key={action.label}
+              {...{ need, disabled }}
+              onClick={() => choose({ ...action, selection })}
             >
-              {label}
+              {action.label}
             </Button>
-          </div>
-        </div>
+          ))}
+        </SelectionBar>
       )}
-      {chosen &&
-        dialog({
-          rows,
-          onClose: () => choose(undefined),
-          onDone: selection.clear,
-        })}
+      {chosen?.dialog({
+        rows,
+        filter: chosen.selection.filter,
+        onClose: () => choose(undefined),
+        onDone: selection.clear,
+      })}
     </>
   );
 }

@@ -3,99 +3,42 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { count, plural } from '../../format';
-import type { Resource } from '../../resource';
-import { askPassword } from '../../session';
-import { Button, Dialog, downloadCsv, ErrorNotice, Notice, Text, TextField, Time } from '../../ui';
-import { AffectedFacts, countAddresses, useAffected, type Affected } from './affected';
-import { applyNext, type Item, type Progress } from './plan';
+import { Button, Dialog, downloadCsv, ErrorNotice, Notice, Text, toast } from '../../ui';
+import type { SelectedProps } from './bar';
+import { Confirm, Lines, type Words } from './confirm';
+import {
+  countedLines,
+  newKey,
+  sendNext,
+  summarize,
+  type Item,
+  type Progress,
+  type Sender,
+} from './plan';
 import { forgetRun, resumeRun, savePosition, saveRun } from './unfinished';
-
-const TYPED_ABOVE = 100;
-const LINES_SHOWN = 8;
-
-export interface Words {
-  verb: string;
-  done: string;
-  one: string;
-  many: string;
-}
 
 export const RESEND: Words = { verb: 'Resend', done: 'resent', one: 'message', many: 'messages' };
 
-function tally(names: string[]): string[] {
-  const counts = new Map<string, number>();
-  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
-  return [...counts].map(([name, n]) => `${count(n)} ${name}`);
-}
-
-function Lines({ lines }: { lines: string[] }) {
-  const [limit, setLimit] = useState(LINES_SHOWN);
-  return (
-    <>
-      {lines.slice(0, limit).map((line) => (
-        <div key={line}>
-          <Text>{line}</Text>
-        </div>
-      ))}
-      {lines.length > limit && (
-        <Button small onClick={() => setLimit(Infinity)}>
-          Show {count(lines.length - limit)} more
-        </Button>
-      )}
-    </>
-  );
-}
-
-function Preview({ plan, affected }: { plan: Item[]; affected: Affected }) {
-  const items = plan.filter((item) => !item.skip);
-  const skipped = tally(plan.flatMap(({ skip }) => (skip ? [`skipped: ${skip}.`] : [])));
-  const places = tally(items.flatMap(({ place }) => place ?? []));
-  const times = items.map(({ ms }) => ms).sort((a, b) => a - b);
-  const time = (ms?: number) => ms && <Time ms={ms} />;
-  return (
-    <>
-      <AffectedFacts
-        affected={affected}
-        facts={{
-          Selected: items.length ? (
-            <Lines lines={tally(items.map(({ group }) => group))} />
-          ) : (
-            'none'
-          ),
-          'Of these': places.length ? <Lines lines={places} /> : undefined,
-          Oldest: time(times[0]),
-          Newest: time(times.at(-1)),
-        }}
-      />
-      {skipped.length > 0 && (
-        <Notice tone="warn">
-          <Lines lines={skipped} />
-        </Notice>
-      )}
-    </>
-  );
-}
-
-function saveOutcomes(items: Item[], { at, failed, repeated, error }: Progress) {
-  const repetitions = new Set(repeated);
-  const failures = new Map(failed.map(({ id, why }) => [id, why]));
+function saveOutcomes(items: Item[], { outcomes, error }: Progress) {
   const rows = items.map(({ id }, i) => {
-    if (failures.has(id)) return [id, 'failed', failures.get(id)];
-    if (repetitions.has(id)) return [id, 'already-done', ''];
-    if (i === at && error?.isInDoubt) return [id, 'unknown', error.why];
-    return [id, i < at ? 'done' : 'not-attempted', ''];
+    const known = outcomes[i];
+    if (known) return [id, known.outcome, known.error];
+    const isInDoubt = error && i < outcomes.length + error.inDoubt;
+    return isInDoubt ? [id, 'unknown', error.why] : [id, 'not-attempted', ''];
   });
   downloadCsv('outcomes.csv', [['id', 'outcome', 'error'], ...rows]);
 }
 
-interface Job {
-  items: Item[];
+interface Job<R> {
+  items: Item<R>[];
+  sender: Sender<R>;
   key: string;
   resumeAs?: string;
 }
 
-function useRun({ items, key, resumeAs }: Job) {
-  const [progress, setProgress] = useState<Progress>({ at: 0, failed: [], repeated: [] });
+function useRun<R>(job: Job<R>) {
+  const { items, resumeAs } = job;
+  const [progress, setProgress] = useState<Progress>({ outcomes: [] });
   const [isRunning, setRunning] = useState(true);
   const mustStop = useRef(false);
   const stop = () => {
@@ -107,13 +50,12 @@ function useRun({ items, key, resumeAs }: Job) {
     mustStop.current = false;
     setRunning(true);
     addEventListener('beforeunload', warn);
-    for (const item of items.slice(now.at)) {
-      now = await applyNext(item, key, now);
-      if (resumeAs) savePosition(resumeAs, now.at);
+    do {
+      now = await sendNext(job, now);
+      if (resumeAs) savePosition(resumeAs, now.outcomes.length);
       setProgress(now);
-      if (now.error || mustStop.current) break;
-    }
-    if (resumeAs && now.at === items.length) forgetRun(resumeAs);
+    } while (now.outcomes.length < items.length && !now.error && !mustStop.current);
+    if (resumeAs && now.outcomes.length === items.length) forgetRun(resumeAs);
     removeEventListener('beforeunload', warn);
     setRunning(false);
   }
@@ -124,13 +66,22 @@ function useRun({ items, key, resumeAs }: Job) {
   return { progress, isRunning, start, stop };
 }
 
-function Run({ words, job, onClose }: { words: Words; job: Job; onClose: () => void }) {
+function Run<R>({ words, job, onClose }: { words: Words; job: Job<R>; onClose: () => void }) {
   const { items } = job;
   const { progress, isRunning, start, stop } = useRun(job);
-  const { at, failed, repeated, error } = progress;
+  const { outcomes, error } = progress;
+  const having = (wanted: string) => outcomes.filter(({ outcome }) => outcome === wanted).length;
+  const [done, repeated] = [having('done'), having('already-done')];
+  const failures = outcomes.flatMap(({ error }, i) => (error ? `${items[i]?.id}: ${error}` : []));
   const total = plural(items.length, words.one, words.many);
-  const next = isRunning ? undefined : items[at];
-  const unattempted = items.length - at - (error?.isInDoubt ? 1 : 0);
+  const next = isRunning ? undefined : items[outcomes.length];
+  const inDoubt = error?.inDoubt ?? 0;
+  const needsNoReport = done === items.length && done <= job.sender.size;
+  useEffect(() => {
+    if (!needsNoReport) return;
+    toast(`${total} ${words.done}.`);
+    onClose();
+  }, [needsNoReport]);
   return (
     <Dialog
       // Escape closes the element as it stops the run, so the report needs a new one.
@@ -148,19 +99,17 @@ function Run({ words, job, onClose }: { words: Words; job: Job; onClose: () => v
       }
     >
       <p role="status" aria-busy={isRunning}>
-        {count(at - failed.length - repeated.length)} of {total} {words.done}.
-        {isRunning && ' Keep this page open.'}
+        {count(done)} of {total} {words.done}.{isRunning && ' Keep this page open.'}
       </p>
-      {repeated.length > 0 && (
+      {repeated > 0 && (
         <Notice tone="warn">
-          {count(repeated.length)} had already been {words.done}, and{' '}
-          {repeated.length === 1 ? 'was' : 'were'} not {words.done} again.
+          {count(repeated)} had already been {words.done}.
         </Notice>
       )}
-      {failed.length > 0 && (
+      {failures.length > 0 && (
         <Notice tone="bad">
-          {count(failed.length)} failed:
-          <Lines lines={failed.map(({ id, why }) => `${id}: ${why}`)} />
+          {count(failures.length)} failed:
+          <Lines lines={failures} />
         </Notice>
       )}
       {next && (
@@ -170,80 +119,57 @@ function Run({ words, job, onClose }: { words: Words; job: Job; onClose: () => v
               <Text>{error.why}</Text>
             </p>
           )}
-          {error?.isInDoubt && `Number ${next.id} may or may not have been ${words.done}. `}
-          {count(unattempted)} not attempted. If you continue, nothing is done twice.
+          {inDoubt > 0 &&
+            `${inDoubt > 1 ? count(inDoubt) : `Number ${next.id}`} may or may not have been ${words.done}. `}
+          {count(items.length - outcomes.length - inDoubt)} not attempted. If you continue, nothing
+          is done twice.
         </Notice>
       )}
     </Dialog>
   );
 }
 
-interface BulkDialogProps<T> {
+interface BulkDialogProps<T, R> extends SelectedProps<T> {
   words: Words;
-  /** The selected rows. */
-  rows: Resource<T[]>;
   /** The list that the rows are from. */
   list: Api.SelectedAddresses['list'];
-  plan: (rows: T[]) => Item[];
+  plan: (rows: T[]) => Item<R>[];
+  sender: Sender<R>;
   /** Names the action and its parameters, if an unfinished run must survive a reload. */
   resumeAs?: string;
   /** Replaces the random key of each run, so that a repeated run does nothing twice. */
   fixedKey?: string;
-  /** The fields are not complete yet. A text is the reason. */
   disabled?: boolean | string;
-  /** The number of items must be typed if it is large. */
   isDestructive?: boolean;
-  /** The password must then be entered too, as for a deletion from the queue. */
-  needsPassword?: boolean;
-  onClose: () => void;
-  /** Called before onClose, unless the dialog was cancelled. */
-  onDone: () => void;
-  /** An explanation, and the fields of the action. */
   children: ComponentChildren;
 }
 
-export function BulkDialog<T>(props: BulkDialogProps<T>) {
-  const { words, rows, list, isDestructive, resumeAs, onClose } = props;
-  const [typed, setTyped] = useState('');
-  const [confirmed, setConfirmed] = useState<Job>();
+export function BulkDialog<T, R>(props: BulkDialogProps<T, R>) {
+  const { words, rows, sender, resumeAs } = props;
+  const [confirmed, setConfirmed] = useState<Job<R>>();
   const [startsOver, setStartsOver] = useState(false);
   const current = rows.loading || rows.error ? undefined : rows.data;
   const whole = useMemo(() => current && props.plan(current), [current, props.plan]);
   const resumed = whole && resumeAs && !startsOver ? resumeRun(resumeAs, whole) : undefined;
   const plan = resumed?.plan ?? whole;
   const items = plan?.filter((item) => !item.skip) ?? [];
-  const addresses = countAddresses(items.flatMap((item) => item.addresses ?? []));
-  const affected = useAffected(items.length ? { list, ...addresses } : undefined);
-  const mustType = isDestructive && items.length > TYPED_ABOVE;
-  const label = `${words.verb} ${plan ? plural(items.length, words.one, words.many) : words.many}`;
-  const isUntyped = mustType && typed.replace(/\D/g, '') !== String(items.length);
-  async function confirm() {
-    if (mustType && props.needsPassword && !(await askPassword())) return;
-    const key =
-      resumed?.key ?? props.fixedKey ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
+  function run() {
+    const key = resumed?.key ?? props.fixedKey ?? newKey();
     if (resumeAs) saveRun(resumeAs, { key, ids: items.map(({ id }) => id) });
-    setConfirmed({ items, key, resumeAs });
+    setConfirmed({ items, sender, key, resumeAs });
   }
   function finish() {
     props.onDone();
-    onClose();
+    props.onClose();
   }
   if (confirmed) return <Run words={words} job={confirmed} onClose={finish} />;
+  const lines = (names: string[]) => names.length > 0 && <Lines lines={countedLines(names)} />;
+  const facts = {
+    Selected: lines(items.map(({ group }) => group)) || 'none',
+    'Of these': lines(items.flatMap(({ place }) => place ?? [])),
+  };
   return (
-    <Dialog
-      title={label}
-      onClose={onClose}
-      submit={{
-        label,
-        run: confirm,
-        kind: isDestructive ? 'danger' : 'primary',
-        disabled:
-          props.disabled ||
-          !items.length ||
-          affected.isPending ||
-          (isUntyped && `Enter the number of ${words.many} to confirm`),
-      }}
-    >
+    <Confirm {...props} run={run} summary={plan && { ...summarize(plan, props.list), facts }}>
       {props.children}
       {rows.loading && <p>Searching…</p>}
       <ErrorNotice error={rows.error} />
@@ -255,15 +181,6 @@ export function BulkDialog<T>(props: BulkDialogProps<T>) {
           </Button>
         </Notice>
       )}
-      {plan && <Preview plan={plan} affected={affected} />}
-      {mustType && (
-        <TextField
-          label={`Type ${items.length} to confirm`}
-          inputMode="numeric"
-          value={typed}
-          onChange={setTyped}
-        />
-      )}
-    </Dialog>
+    </Confirm>
   );
 }

@@ -38,7 +38,7 @@ export function saveRun(name: string, run: Unfinished): void {
 }
 
 /** If the plan includes remaining items of an unfinished run, returns a plan for only those. */
-export function resumeRun(name: string, plan: Item[]): { key: string; plan: Item[] } | undefined {
+export function resumeRun<R>(name: string, plan: Item<R>[]) {
   return withStorage((storage) => {
     const saved = storage.getItem(runEntry(name));
     if (!saved) return undefined;

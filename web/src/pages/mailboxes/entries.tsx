@@ -2,7 +2,7 @@
 // The entries of a mailbox.
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
-import { count, size, withQuery } from '../../format';
+import { count, encodePath, size, withQuery, type Query } from '../../format';
 import { useApi, useLoad } from '../../resource';
 import { param, setParams } from '../../router';
 import {
@@ -15,19 +15,20 @@ import {
   State,
   Text,
   Time,
-  useSelection,
   type Column,
-  type Selection,
 } from '../../ui';
+import { BulkBar, type SelectedProps } from '../bulk/bar';
+import { useRowSelection } from '../bulk/rows';
 import { Correspondent } from '../correspondent';
 import { whyNotDelivered } from '../message/envelope';
 import { RowLabel } from '../message/label';
+import { asFilter } from '../track/filter';
 import { mailboxChanges, writeTest } from './draft';
-import { CHANGE, changeEntries, DeleteEntries } from './entry-actions';
+import { CHANGE, ChangeEntries, loadEntries } from './entry-actions';
 import { mailboxHref } from './names';
 import { usePaging } from './paging';
 
-type Row = Api.EntrySummary;
+type Row = Api.EntrySummary & { mailbox: Api.Dn };
 type Subjects = Record<Api.Id, string | null>;
 
 const CHIPS = {
@@ -117,36 +118,17 @@ const columns = (subjects: Subjects): Column<Row>[] => [
   },
 ];
 
-/** "All" are the rows that are shown now, never entries that arrive before the click on Delete. */
-function useTicks(view: string | undefined, rows: readonly Row[]): Selection {
-  const selection = useSelection(view);
-  return {
-    ...selection,
-    all: rows.length > 0 && rows.every((row) => selection.has(row.id)),
-    selectAll: () => selection.set(rows.map((row) => row.id)),
-  };
-}
-
-function Ticked({ dn, selection, shown }: { dn: Api.Dn; selection: Selection; shown?: Row[] }) {
-  const { ids, clear } = selection;
-  const rows = shown?.filter((row) => selection.has(row.id));
-  return (
-    <div class="selection-bar row">
-      <span class="dim" role="status">
-        {count(ids.length)} selected
-      </span>
-      <div class="actions">
-        <Button need={CHANGE} onClick={() => changeEntries('read', dn, ids).then(clear)}>
-          Mark read
-        </Button>
-        <Button need={CHANGE} onClick={() => changeEntries('unread', dn, ids).then(clear)}>
-          Mark unread
-        </Button>
-        <DeleteEntries dn={dn} ids={ids} rows={rows} onDone={clear} />
-      </div>
-    </div>
-  );
-}
+const ACTIONS = (
+  [
+    ['read', 'Mark read…'],
+    ['unread', 'Mark unread…'],
+    ['delete', 'Delete…'],
+  ] as const
+).map(([action, label]) => ({
+  label,
+  query: { 'for-deletion': action === 'delete' },
+  dialog: (props: SelectedProps<Row>) => <ChangeEntries action={action} {...props} />,
+}));
 
 export function Entries({
   name,
@@ -159,13 +141,16 @@ export function Entries({
 }) {
   const [dn, q, sort] = [box.mailbox, param('q'), param('sort')];
   const fields = useApi('GET /v1/mailboxes/entries/fields');
-  const { list, pager } = usePaging(
-    { filter: q, sort },
-    (query, signal) => call('GET /v1/mailboxes{dn}/entries', { path: { dn }, query, signal }),
-    [mailboxChanges.value, box.entries],
-  );
+  const filter = asFilter(q);
+  const load = (query: Query, signal?: AbortSignal) => loadEntries(dn, query, signal);
+  const { list, pager, total } = usePaging({ filter, sort }, load, [
+    mailboxChanges.value,
+    box.entries,
+  ]);
   const { subjects, error } = useSubjects(dn, list.data?.items ?? []);
-  const selection = useTicks(list.view, list.data?.items ?? []);
+  const id = (row: Row) => row.id;
+  const selection = useRowSelection({ filter, list, load, id, ms: (row) => row['delivered-ms'] });
+  const save = () => selection.download(`${box.name}.mbox`, `/v1/mailboxes${encodePath(dn)}/mbox`);
   const empty = box.entries ? (
     <Empty
       title={`No matching entries (${count(box.entries)} in total)`}
@@ -199,16 +184,17 @@ export function Entries({
             label="Entries"
             columns={columns(subjects)}
             rows={items}
-            id={(row) => row.id}
             href={(row) => withQuery(`${mailboxHref(name)}/${row.id}`, { q, sort })}
             view={list.view}
-            {...{ current, selection, empty }}
+            {...{ id, current, selection, empty }}
           />
         )}
       </Loaded>
-      {selection.ids.length > 0 && (
-        <Ticked dn={dn} selection={selection} shown={list.data?.items} />
-      )}
+      <BulkBar need={CHANGE} actions={ACTIONS} {...{ selection, total }}>
+        <Button disabled={selection.lock} onClick={save}>
+          Save as mbox
+        </Button>
+      </BulkBar>
       {pager}
     </>
   );

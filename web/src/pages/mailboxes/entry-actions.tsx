@@ -1,81 +1,85 @@
 // SPDX-License-Identifier: Apache-2.0
 // Marking and deleting entries.
-import { useState } from 'preact/hooks';
-import { asApiError, call } from '../../api';
-import { nameOf, plural } from '../../format';
-import { Button, Dialog, toast } from '../../ui';
-import { addressesOfEntry, AffectedFacts, countAddresses, useAffected } from '../bulk/affected';
+import type { ComponentChildren } from 'preact';
+import { call } from '../../api';
+import { nameOf, type Query } from '../../format';
+import type { SelectedProps } from '../bulk/bar';
+import { BulkDialog } from '../bulk/dialog';
 import { mailboxChanges } from './draft';
 
 export const CHANGE = ['contents', 'operate'] as const;
 
-const ROUTES = {
-  read: 'POST /v1/mailboxes{dn}/{id}/read',
-  unread: 'POST /v1/mailboxes{dn}/{id}/unread',
-  delete: 'DELETE /v1/mailboxes{dn}/{id}',
-} as const;
+/** API_ENTRIES_AT_ONCE */
+const BATCH_SIZE = 200;
+const NOUNS = { one: 'entry', many: 'entries' };
+export const DELETE = { ...NOUNS, verb: 'Delete', done: 'deleted' };
+const ACTIONS = {
+  read: {
+    words: { ...NOUNS, verb: 'Mark as read:', done: 'marked as read' },
+    effect: 'If the mailbox sends receipts automatically, they are sent on behalf of its owner.',
+  },
+  unread: {
+    words: { ...NOUNS, verb: 'Mark as unread:', done: 'marked as unread' },
+    effect: 'The owner of the mailbox sees the entries as new.',
+  },
+  delete: {
+    words: DELETE,
+    effect:
+      'This cannot be undone. Copies in the queue and in the archive are kept. The originator is not notified unless the mailbox sends non-receipt notifications.',
+  },
+};
 
-/** An entry that somebody else has deleted meanwhile is no error. */
-export async function changeEntries(
-  change: keyof typeof ROUTES,
-  dn: Api.Dn,
-  ids: readonly Api.Id[],
-): Promise<void> {
-  try {
-    for (const id of ids) {
-      await call(ROUTES[change], { path: { dn, id } }).catch((error: unknown) => {
-        if (asApiError(error).status !== 404) throw error;
-      });
-    }
-  } finally {
-    mailboxChanges.value++;
-  }
+type Located = Pick<Api.EntrySummary, 'id' | 'delivered-ms' | 'originator' | 'subject'> & {
+  kind?: string;
+  mailbox: Api.Dn;
+};
+
+export async function loadEntries(dn: Api.Dn, query: Query, signal?: AbortSignal) {
+  const page = await call('GET /v1/mailboxes{dn}/entries', { path: { dn }, query, signal });
+  return { ...page, items: page.items.map((entry) => ({ ...entry, mailbox: dn })) };
 }
 
-export function DeleteEntries({
-  dn,
-  ids,
-  rows = [],
-  onDone,
-}: {
-  dn: Api.Dn;
-  ids: readonly Api.Id[];
-  /** The summaries of the entries, if they were chosen in a list. */
-  rows?: Api.EntrySummary[];
-  onDone: () => void;
-}) {
-  const [asked, setAsked] = useState(false);
-  const what = plural(ids.length, 'entry', 'entries');
-  const addresses = countAddresses(rows.map(addressesOfEntry));
-  // A selected entry may have left the page since it was ticked.
-  const unexamined = (addresses.unexamined ?? 0) + ids.length - rows.length;
-  const affected = useAffected(
-    asked && rows.length ? { list: 'entries', ...addresses, unexamined } : undefined,
-  );
-  async function run() {
-    await changeEntries('delete', dn, ids);
-    toast(`${what} deleted.`);
-    setAsked(false);
-    onDone();
+/** Filters match parts of names and subjects, so the preview shows what has matched. */
+function describe({ kind, originator = 'an unknown sender', subject }: Located) {
+  if (kind === 'report') return 'from an MTA: delivery or non-delivery report';
+  return subject ? `from ${originator}: ${subject}` : `from ${originator}`;
+}
+
+export const planEntries = (rows: Located[]) =>
+  [...rows].reverse().map((row) => ({
+    id: row.id,
+    ms: row['delivered-ms'],
+    group: describe(row),
+    place: `in ${nameOf(row.mailbox)}`,
+    addresses: { from: row.kind === 'report' ? '' : row.originator },
+    request: { mailbox: row.mailbox, id: row.id },
+  }));
+
+export function ChangeEntries(
+  props: SelectedProps<Located> & {
+    action: Api.EntryOrder['action'];
+    children?: ComponentChildren;
+  },
+) {
+  const { action } = props;
+  const send = async (entries: Api.EntryOrder['entries']) =>
+    (await call('POST /v1/mailboxes/orders', { body: { action, entries } })).items;
+  function onDone() {
+    mailboxChanges.value++;
+    props.onDone();
   }
   return (
-    <>
-      <Button need={CHANGE} onClick={() => setAsked(true)}>
-        Delete…
-      </Button>
-      {asked && (
-        <Dialog
-          title={`Delete ${what} from ${nameOf(dn)}?`}
-          onClose={() => setAsked(false)}
-          submit={{ label: `Delete ${what}`, kind: 'danger', run }}
-        >
-          <p>
-            This cannot be undone. The originator is not notified unless the mailbox sends
-            non-receipt notifications.
-          </p>
-          {rows.length > 0 && <AffectedFacts affected={affected} />}
-        </Dialog>
-      )}
-    </>
+    <BulkDialog
+      {...props}
+      plan={planEntries}
+      onDone={onDone}
+      words={ACTIONS[action].words}
+      list="entries"
+      sender={{ size: BATCH_SIZE, send }}
+      isDestructive={action === 'delete'}
+    >
+      <p class="dim">{ACTIONS[action].effect}</p>
+      {props.children}
+    </BulkDialog>
   );
 }

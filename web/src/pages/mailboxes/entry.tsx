@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // /mailboxes/NAME/ENTRY: a delivered message or report. Whoever looks at it here is seldom its
 // recipient, so looking changes nothing: a mark could send a receipt in the recipient's name.
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
 import { withQuery } from '../../format';
 import { useApi } from '../../resource';
 import { navigate, param, withParams } from '../../router';
 import { Button, Facts, Loaded, Tabs, Time } from '../../ui';
+import { Resend } from '../archive/resend';
 import {
   EnvelopeFacts,
   listFacts,
@@ -18,11 +21,10 @@ import '../message/message.css';
 import { Label, Signature } from '../message/label';
 import { Octets, syntaxOf } from '../message/octets';
 import { Download, Reading, useReading } from '../message/reading';
-import { writeForward, writeReply } from './draft';
-import { CHANGE, changeEntries, DeleteEntries } from './entry-actions';
+import { mailboxChanges, writeForward, writeReply } from './draft';
+import { CHANGE, ChangeEntries } from './entry-actions';
 import { mailboxHref } from './names';
 import { Receipt } from './receipt';
-import { Resend } from './resend';
 
 interface Place {
   /** As in the URL. */
@@ -40,6 +42,21 @@ function Actions(
   const list = withQuery(mailboxHref(name), { q: param('q'), sort: param('sort') });
   const leave = () => navigate(list, { replace: true });
   const mark = entry.read ? 'unread' : 'read';
+  const [isDeleting, setDeleting] = useState(false);
+  async function toggleMark() {
+    await call(`POST /v1/mailboxes{dn}/{id}/${mark}`, { path: { dn, id } });
+    mailboxChanges.value++;
+    props.reload();
+  }
+  const to = entry['this-recipient'] ? [entry['this-recipient'].address] : [];
+  const received = {
+    id,
+    'time-ms': entry['delivered-ms'],
+    direction: 'received' as const,
+    originator: entry.originator,
+    to,
+    recipients: 1,
+  };
   const why = 'Available only for interpersonal messages';
   const reply = (label: string, toAll: boolean) => (
     <Button
@@ -74,11 +91,21 @@ function Actions(
           <Download source={contentOf(props)} name={`${id}-content.ber`} label="Export" />
         )}
         <Download source={`/v1/mailboxes${dn}/${id}/eml`} name={`${id}.eml`} label="Save as EML" />
-        {entry.kind === 'message' && <Resend dn={dn} id={id} />}
-        <Button need={CHANGE} onClick={() => changeEntries(mark, dn, [id]).then(props.reload)}>
+        {entry.kind === 'message' && <Resend dn={dn} row={received} />}
+        <Button need={CHANGE} onClick={toggleMark}>
           Mark {mark}
         </Button>
-        <DeleteEntries dn={dn} ids={[id]} onDone={leave} />
+        <Button need={CHANGE} onClick={() => setDeleting(true)}>
+          Delete…
+        </Button>
+        {isDeleting && (
+          <ChangeEntries
+            action="delete"
+            rows={{ data: [{ ...entry, subject: reading?.subject, mailbox: dn }], loading: false }}
+            onClose={() => setDeleting(false)}
+            onDone={leave}
+          />
+        )}
       </div>
     </div>
   );

@@ -21,7 +21,6 @@ import {
   Text,
   type Column,
 } from '../../ui';
-import { Download } from '../message/reading';
 import { Compose, Sent } from './compose';
 import { DeleteEverywhere } from './delete-everywhere';
 import { mailboxChanges, writeNew, writeTest } from './draft';
@@ -186,11 +185,6 @@ function Mailbox({ name, id }: { name: string; id?: Api.Id }) {
             <a class="button quiet" href={`/directory${encodePath(box.mailbox)}`}>
               Properties
             </a>
-            <Download
-              source={`/v1/mailboxes${box.mailbox}/mbox`}
-              name={`${box.name}.mbox`}
-              label="Save as mbox"
-            />
             <Button need="operate" onClick={() => writeTest(name)}>
               Send test
             </Button>

@@ -5,10 +5,12 @@ import { call } from '../../api';
 import { count, nameOf, plural } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
-import { Button, Dialog, Field, Grid, Section, toast, type Column } from '../../ui';
+import { Button, Dialog, ErrorNotice, Field, Grid, Section, toast, type Column } from '../../ui';
 import { RecipientInput } from '../directory/widgets/recipient';
-import { addressesOfEntry, AffectedFacts, countAddresses, useAffected } from '../bulk/affected';
+import { Confirm } from '../bulk/confirm';
+import { summarize } from '../bulk/plan';
 import { mailboxChanges } from './draft';
+import { DELETE, planEntries } from './entry-actions';
 import { EraseDialog } from './erase';
 import { loadMailbox } from './names';
 
@@ -64,19 +66,17 @@ function GiveDialog({ orphans, onClose }: Asking) {
 
 function DeleteDialog({ orphans, onClose }: Asking) {
   const run = () => deleteOrphans(orphans.id).then(onClose);
-  const rows = useApi('GET /v1/remains/{id}', { path: { id: orphans.id } }).data;
-  const affected = useAffected(
-    rows && { list: 'entries', ...countAddresses(rows.map(addressesOfEntry)) },
-  );
+  const { data: rows, error } = useApi('GET /v1/remains/{id}', { path: { id: orphans.id } });
+  const items = planEntries(rows?.map((row) => ({ ...row, mailbox: orphans.mailbox })) ?? []);
+  const summary = rows && {
+    ...summarize(items, 'entries'),
+    facts: { Mailbox: nameOf(orphans.mailbox) },
+  };
   return (
-    <Dialog
-      title={`Delete mail in “${nameOf(orphans.mailbox)}”`}
-      onClose={onClose}
-      submit={{ label: `Delete ${entries(orphans.entries)}`, kind: 'danger', run }}
-    >
+    <Confirm words={DELETE} isDanger {...{ summary, run, onClose }}>
       <p>This cannot be undone.</p>
-      <AffectedFacts affected={affected} />
-    </Dialog>
+      <ErrorNotice error={error} />
+    </Confirm>
   );
 }
 

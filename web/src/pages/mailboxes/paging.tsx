@@ -51,12 +51,14 @@ export function usePaging<T>(
     async (signal) => ({ filter, ...(await load({ filter, total: true, limit: 1 }, signal)) }),
     { on },
   ).data;
-  const total = counted?.filter === filter ? counted.total : undefined;
+  const ofAllPages = counted?.filter === filter ? counted.total : undefined;
+  const total = paged ? ofAllPages : list.data?.items.length;
   const before = cursors.length * ROWS;
   const pager = paged && (
     <div class="row control">
       <Button
         small
+        repeats
         disabled={!cursors.length}
         onClick={() => setTurned({ view, cursors: cursors.slice(0, -1) })}
       >
@@ -68,6 +70,7 @@ export function usePaging<T>(
       </small>
       <Button
         small
+        repeats
         disabled={!next || list.loading}
         onClick={() => next && setTurned({ view, cursors: [...cursors, next] })}
       >
@@ -75,5 +78,5 @@ export function usePaging<T>(
       </Button>
     </div>
   );
-  return { list, pager };
+  return { list, pager, total };
 }

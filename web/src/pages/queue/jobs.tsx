@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Orders that the MTA is carrying out. They are its own, so every browser shows them.
 import { signal } from '@preact/signals';
-import { call } from '../../api';
-import { count, plural } from '../../format';
+import { personOf } from '../../address';
+import { asApiError, call } from '../../api';
+import { plural } from '../../format';
 import { useKeys } from '../../keys';
 import { useApi } from '../../resource';
 import { session } from '../../session';
 import { attempt, Button, Notice, Relative, Text, toast } from '../../ui';
+import { reasons } from '../bulk/confirm';
+import { useSubject } from '../track/subject';
 
 export const WORDS: Record<Api.OrderAction, { verb: string; doing: string; done: string }> = {
   hold: { verb: 'Hold', doing: 'Holding', done: 'held' },
@@ -22,9 +25,6 @@ export const queueChanges = signal(0);
 
 const hasEnded = ({ state }: Api.Job) => state === 'done' || state === 'stopped';
 
-export const reasons = (counts: Record<string, number>): string[] =>
-  Object.entries(counts).map(([why, n]) => `${count(n)} skipped: ${why}.`);
-
 function announce(job: Api.Job) {
   const done = `${plural(job.done, 'message')} ${WORDS[job.action].done}.`;
   const lead = job.state === 'stopped' ? 'Stopped: ' : '';
@@ -37,7 +37,15 @@ async function follow(first: Api.Job, onDone?: () => void) {
   for (let pause = 30; !hasEnded(job); pause = Math.min(2 * pause, 500)) {
     await new Promise((resolve) => setTimeout(resolve, pause));
     const before = job.state;
-    job = await call('GET /v1/jobs/{id}', { path: { id: job.job } });
+    job = await call('GET /v1/jobs/{id}', { path: { id: job.job } }).catch((thrown: unknown) => {
+      const error = asApiError(thrown);
+      if (error.outage) return job;
+      if (error.status !== 404) throw error;
+      const { doing, done } = WORDS[job.action];
+      throw new Error(
+        `${doing} was interrupted by a restart of x400d. Messages that had not been ${done} yet are unchanged.`,
+      );
+    });
     if (job.state !== before) queueChanges.value++;
   }
   announce(job);
@@ -59,6 +67,18 @@ export async function begin(
   const job = (await call('POST /v1/queue/orders', { body })) as Api.Job;
   queueChanges.value++;
   void attempt(() => follow(job, onDone));
+}
+
+/** Names an item, so that the operator sees whether it is the one that was meant. */
+export function Described({ id }: { id: Api.Id }) {
+  const item = useApi('GET /v1/queue/{id}', { path: { id } }).data;
+  const subject = useSubject(item?.['mts-id']);
+  if (!item?.to[0]) return null;
+  const from = item.originator ? `From ${personOf(item.originator)}` : 'Report';
+  // The envelope also lists the recipients of other copies. `to` has the first three of this one.
+  const mayHaveMore = item.to.length === 3 && (item.recipients?.length ?? 0) > 3;
+  const to = item.to.map((address) => personOf(address)).join(', ') + (mayHaveMore ? '…' : '');
+  return <Text>{`${from} to ${to}${subject ? `: ${subject}` : ''}`}</Text>;
 }
 
 function JobLine({ listed }: { listed: Api.Job }) {
@@ -85,6 +105,14 @@ function JobLine({ listed }: { listed: Api.Job }) {
       {early ? `${messages} will be deleted ` : `${WORDS[job.action].doing} ${messages} `}
       <span aria-live="off">{job['due-ms'] && <Relative ms={job['due-ms']} />}</span>
       {!early && <progress aria-label="Progress" value={job.done} max={job.of} />}
+      {early && job.first && (
+        <>
+          {job.of > 1 ? ' · including ' : ' · '}
+          <a href={`/queue/${job.first}`}>
+            <Described id={job.first} />
+          </a>
+        </>
+      )}
       <span class="dim">
         {' '}
         · started by <Text>{job.user}</Text>

@@ -1,29 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows what an order would touch, and asks for what it needs.
 import { useState } from 'preact/hooks';
-import { personOf } from '../../address';
-import { count, nameOf, plural } from '../../format';
+import { asApiError, isCancelled } from '../../api';
+import { count, nameOf } from '../../format';
 import { live } from '../../live';
 import { useApi, useLoad } from '../../resource';
-import {
-  Age,
-  Checkbox,
-  CopyAsCtl,
-  Dialog,
-  Loaded,
-  Notice,
-  SelectField,
-  Text,
-  TextField,
-} from '../../ui';
-import { AffectedFacts, useAffected, type Affected } from '../bulk/affected';
-import { useSubject } from '../track/subject';
-import { begin, preview, reasons, WORDS } from './jobs';
+import { Checkbox, CopyAsCtl, Loaded, SelectField, TextField } from '../../ui';
+import { Confirm, type Summary } from '../bulk/confirm';
+import { begin, Described, preview, WORDS } from './jobs';
 
-export type Target = Pick<Api.Order, 'ids' | 'filter' | 'state' | 'connector'>;
+export type Target = Pick<Api.Order, 'ids' | 'filter' | 'except' | 'state' | 'connector'>;
 
 const UNDO_SECONDS = 20;
-const TYPED_ABOVE = 100;
 const NAMED_MOST = 5;
 
 const EFFECTS: Record<Api.OrderAction, string> = {
@@ -33,7 +21,7 @@ const EFFECTS: Record<Api.OrderAction, string> = {
   reroute: 'Recipients with no alternative route remain in their current queue.',
   priority: 'This changes only the order in this queue, not the priority on the envelope.',
   return: 'Each originator gets a non-delivery report. This cannot be undone.',
-  delete: `No non-delivery reports are sent. The mail is held for ${UNDO_SECONDS} seconds first, so that you can undo the deletion.`,
+  delete: `No non-delivery reports are sent. The mail is held for ${UNDO_SECONDS} seconds first, so that you can undo the deletion. A restart of x400d in that time also cancels it.`,
 };
 
 const PRESETS: Partial<Record<Api.OrderAction, Partial<Api.Order>>> = {
@@ -116,58 +104,21 @@ function OrderFields({ order, change }: Editing) {
   }
 }
 
-/** Names a chosen item, so that the operator sees whether it is the one that was meant. */
-function Chosen({ id }: { id: Api.Id }) {
-  const item = useApi('GET /v1/queue/{id}', { path: { id } }).data;
-  const subject = useSubject(item?.['mts-id']);
-  if (!item?.to[0]) return null;
-  const others = (item.recipients?.length ?? 1) - 1;
-  const from = item.originator ? `From ${personOf(item.originator)}` : 'Report';
-  return (
-    <p class="card">
-      <Text>{`${from} to ${personOf(item.to[0])}`}</Text>
-      {others > 0 && ` and ${count(others)} more`}
-      {subject && (
-        <>
-          :{' '}
-          <b>
-            <Text>{subject}</Text>
-          </b>
-        </>
-      )}
-    </p>
-  );
-}
-
-function addressesOf(shown: Api.OrderPreview): Api.SelectedAddresses {
-  const { by, approximate, matched, examined = 0 } = shown;
-  const unexamined = matched - examined;
-  return { list: 'queue', from: by.sender, to: by.recipient, approximate, unexamined };
-}
-
-function Summary({ shown, affected }: { shown: Api.OrderPreview; affected: Affected }) {
+function summarize(shown: Api.OrderPreview): Summary {
+  const { by, approximate, matched, skipped, examined = 0 } = shown;
   const list = (counts: Record<string, number>) =>
     Object.entries(counts)
       .map(([name, n]) => `${nameOf(name)}: ${count(n)}`)
       .join(', ');
-  const oldest = shown['oldest-ms'];
-  return (
-    <>
-      <AffectedFacts
-        affected={affected}
-        facts={{
-          Connectors: list(shown.by.connector),
-          Priorities: list(shown.by.priority),
-          Oldest: oldest && <Age ms={oldest} />,
-        }}
-      />
-      {reasons(shown.skipped).map((text) => (
-        <Notice key={text} tone="warn">
-          {text}
-        </Notice>
-      ))}
-    </>
-  );
+  const unexamined = matched - examined;
+  return {
+    count: matched,
+    oldest: shown['oldest-ms'],
+    newest: shown['newest-ms'],
+    addresses: { list: 'queue', from: by.sender, to: by.recipient, approximate, unexamined },
+    facts: { Connectors: list(by.connector), Priorities: list(by.priority) },
+    skipped,
+  };
 }
 
 /** x400ctl's options have the names of the order's members. */
@@ -182,57 +133,54 @@ function ctlWords({ action, ids = [], ...members }: Api.Order): string[] {
 interface OrderDialogProps {
   action: Api.OrderAction;
   target: Target;
+  /** Of the list in which the target was selected. */
+  filter?: string;
   onClose: () => void;
   /** The job has begun; it has ended. */
   onBegun?: () => void;
   onDone?: () => void;
 }
 
-export function OrderDialog({ action, target, onClose, onBegun, onDone }: OrderDialogProps) {
+export function OrderDialog(props: OrderDialogProps) {
+  const { action, target, filter = target.filter, onClose, onBegun, onDone } = props;
   const [order, setOrder] = useState<Api.Order>({ action, ...PRESETS[action] });
-  const [typed, setTyped] = useState('');
   const change = (changes: Partial<Api.Order>) => setOrder({ ...order, ...changes });
   const question = JSON.stringify([target, order.to, order.now, order['in-doubt']]);
   const previewed = useLoad(question, (signal) => preview({ ...order, ...target }, signal));
-  const shown = previewed.view === question ? previewed.data : undefined;
-  const matched = shown?.matched ?? 0;
-  const affected = useAffected(shown && matched ? addressesOf(shown) : undefined);
-  const mustType = action === 'delete' && matched > TYPED_ABOVE;
-  const label = `${WORDS[action].verb} ${shown ? plural(matched, 'message') : 'messages'}`;
+  // x400d runs a selection only once. So one that got no response is kept for the next click.
+  const [unanswered, setUnanswered] = useState<Api.OrderPreview>();
+  const shown = unanswered ?? (previewed.view === question ? previewed.data : undefined);
   async function run() {
     if (!shown) return;
     try {
-      await begin(
-        { ...order, ...(action === 'delete' && { 'delay-s': UNDO_SECONDS }) },
-        shown,
-        onDone,
-      );
+      const delay = action === 'delete' && { 'delay-s': UNDO_SECONDS };
+      await begin({ ...order, ...delay }, shown, onDone);
     } catch (error) {
-      previewed.reload(); // the selection may have expired
+      const isRefused = [400, 404, 409].includes(asApiError(error).status);
+      setUnanswered(isRefused || isCancelled(error) ? undefined : shown);
+      if (isRefused) previewed.reload(); // the selection may have expired
       throw error;
     }
     onBegun?.();
     onClose();
   }
-  const disabled =
-    !matched ||
-    affected.isPending ||
-    (mustType &&
-      typed.replace(/\D/g, '') !== String(matched) &&
-      'Enter the number of messages to confirm');
-  const kind = action === 'delete' || action === 'return' ? 'danger' : 'primary';
+  const named = target.ids && target.ids.length <= NAMED_MOST ? target.ids : [];
   return (
-    <Dialog
-      title={label}
-      onClose={onClose}
-      submit={{ label, run, kind, disabled, need: 'operate' }}
-      footer={<CopyAsCtl args={ctlWords({ ...order, ...target })} />}
+    <Confirm
+      {...{ filter, run, onClose }}
+      words={{ ...WORDS[action], one: 'message', many: 'messages' }}
+      summary={shown && summarize(shown)}
+      isDanger={action === 'delete' || action === 'return'}
+      isDestructive={action === 'delete'}
+      footer={!target.except?.length && <CopyAsCtl args={ctlWords({ ...order, ...target })} />}
     >
       <p class="dim">{EFFECTS[action]}</p>
-      {target.ids &&
-        target.ids.length <= NAMED_MOST &&
-        target.ids.map((id) => <Chosen key={id} id={id} />)}
-      <Loaded resource={previewed}>{(data) => <Summary shown={data} affected={affected} />}</Loaded>
+      {named.map((id) => (
+        <p key={id} class="card">
+          <Described id={id} />
+        </p>
+      ))}
+      <Loaded resource={previewed}>{() => null}</Loaded>
       <OrderFields {...{ order, change }} />
       <TextField
         label="Comment (logged)"
@@ -241,14 +189,6 @@ export function OrderDialog({ action, target, onClose, onBegun, onDone }: OrderD
         value={order.comment ?? ''}
         onChange={(comment) => change({ comment })}
       />
-      {mustType && (
-        <TextField
-          label={`Type ${matched} to confirm`}
-          inputMode="numeric"
-          value={typed}
-          onChange={setTyped}
-        />
-      )}
-    </Dialog>
+    </Confirm>
   );
 }

@@ -25,6 +25,7 @@ const isHarmless = (action: Api.OrderAction) => action === 'hold' || action === 
 interface OrderButtonsProps {
   target: Target;
   count: number;
+  filter?: string;
   /** The item that keys act on while the count is 0. */
   cursor?: Api.Id;
   /** All of them are known to be held. */
@@ -33,7 +34,8 @@ interface OrderButtonsProps {
   onDone?: () => void;
 }
 
-export function OrderButtons({ target, count, cursor, held, onBegun, onDone }: OrderButtonsProps) {
+export function OrderButtons(props: OrderButtonsProps) {
+  const { target, count, filter, cursor, held, onBegun, onDone } = props;
   const [asked, setAsked] = useState<{ action: Api.OrderAction; target: Target }>();
   async function give(action: Api.OrderAction) {
     const items = count ? target : cursor && { ids: [cursor] };
@@ -66,7 +68,11 @@ export function OrderButtons({ target, count, cursor, held, onBegun, onDone }: O
         </Button>
       ))}
       {asked && (
-        <OrderDialog {...asked} {...{ onBegun, onDone }} onClose={() => setAsked(undefined)} />
+        <OrderDialog
+          {...asked}
+          {...{ filter, onBegun, onDone }}
+          onClose={() => setAsked(undefined)}
+        />
       )}
     </>
   );

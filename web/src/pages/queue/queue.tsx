@@ -18,10 +18,12 @@ import {
   Grid,
   Loaded,
   PageHead,
+  selectedOf,
   SelectionBar,
   Split,
   Tabs,
   useSelection,
+  type Selection,
 } from '../../ui';
 import { Message } from '../message/message';
 import { card, COLUMNS, stateName } from './item';
@@ -73,13 +75,13 @@ function useQueue(question: Question) {
   return { list, more, answered: list.view === view };
 }
 
-async function exportCsv(question: Question) {
+async function exportCsv(question: Question, selection: Selection) {
   let items: Api.QueueItem[] = [];
   for (let cursor: string | null = ''; cursor !== null;) {
     const page: Api.QueuePage = await call('GET /v1/queue', {
       query: { ...question, cursor, limit: MOST_ROWS },
     });
-    items = items.concat(page.items);
+    items = items.concat(page.items.filter(({ id }) => selection.isEmpty || selection.has(id)));
     cursor = page.next;
   }
   const members = [
@@ -142,10 +144,12 @@ function List({ open }: { open?: Api.Id }) {
   const question = { ...matching, sort: param('sort') || 'age' };
   const { list, more, answered } = useQueue(question);
   const fields = useApi('GET /v1/queue/fields').data;
-  const selection = useSelection(JSON.stringify(matching));
+  const selection = useSelection(JSON.stringify(matching), list);
   const [cursor, setCursor] = useState<Api.Id>();
   const total = (answered && list.data?.total) || 0;
   const queued = live.status.value?.queued;
+  const ids = [...selection.ids];
+  const except = ids.length ? ids : undefined;
   return (
     <>
       <PageHead title="Queues" note={queued ? plural(queued, 'message') : undefined}>
@@ -158,7 +162,7 @@ function List({ open }: { open?: Api.Id }) {
           ]}
         />
         {!open && <Retry target={matching} />}
-        <Button disabled={!total} onClick={() => exportCsv(question)}>
+        <Button disabled={!total} onClick={() => exportCsv(question, selection)}>
           Export CSV
         </Button>
       </PageHead>
@@ -199,9 +203,10 @@ function List({ open }: { open?: Api.Id }) {
       {!open && Boolean(list.data?.total || queued) && (
         <SelectionBar {...{ selection, total }}>
           <OrderButtons
-            target={selection.all ? matching : { ids: [...selection.ids] }}
-            count={selection.all ? total : selection.ids.length}
-            cursor={cursor}
+            target={selection.all ? { ...matching, except } : { ids }}
+            count={selection.lock ? 0 : selectedOf(selection, total)}
+            filter={state ? `${filter} state:${stateName(state)}`.trim() : filter}
+            cursor={selection.lock || !selection.isEmpty ? undefined : cursor}
             onBegun={selection.clear}
           />
         </SelectionBar>

@@ -5,7 +5,17 @@ import { call } from '../../api';
 import { count, nameOf, size } from '../../format';
 import { useApi } from '../../resource';
 import { relative } from '../../time';
-import { Button, CopyAsCtl, Empty, Grid, Loaded, PageHead, State, type Column } from '../../ui';
+import {
+  Button,
+  CopyAsCtl,
+  Empty,
+  Grid,
+  Loaded,
+  Notice,
+  PageHead,
+  State,
+  type Column,
+} from '../../ui';
 import { downloadTrace, TRACE_RIGHTS } from './files';
 import { StartTraceDialog } from './start';
 
@@ -97,6 +107,7 @@ const columnsWith = (onChange: () => void): Column<Row>[] => [
 
 export default function Traces() {
   const list = useApi('GET /v1/traces', {}, { every: 2000 });
+  const rows = rowsOf(list.data ?? []);
   const [starting, setStarting] = useState(false);
   return (
     <>
@@ -107,13 +118,20 @@ export default function Traces() {
         </Button>
       </PageHead>
       {starting && <StartTraceDialog onStarted={list.reload} onClose={() => setStarting(false)} />}
+      {rows.some((row) => isRunning(row) && !total(row, 'connections')) && (
+        <Notice tone="off">
+          A running trace has not recorded anything yet, because only new connections are recorded.
+          If the connector is already connected, open its page and choose More, then Close
+          associations.
+        </Notice>
+      )}
       <Loaded resource={list}>
-        {(traces) => (
+        {() => (
           <Grid
             main
             label="Protocol traces"
             columns={columnsWith(list.reload)}
-            rows={rowsOf(traces)}
+            rows={rows}
             id={({ first }) => first.name}
             empty={
               <Empty title="There are no traces">
