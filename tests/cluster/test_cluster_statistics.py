@@ -74,3 +74,28 @@ def test_mail_without_a_route_is_counted_on_all_nodes_together(lab):
     wait_for(lambda: all(len(alerts(node)) == 1 for node in lab.nodes), 'the alert', every=1)
     lab.ask('set', 'to peer1', 'address-spaces+=C=JP')
     wait_for(lambda: not any(map(alerts, lab.nodes)), 'the resolution', every=1)
+
+
+def test_every_node_gives_the_same_shift_report(lab):
+    def figures(node):
+        counted = {f['name']: f['value'] for f in Api(node).get('/v1/shift-report')['figures']}
+        return [counted[name] for name in
+                ('submitted', 'sent', 'delivered', 'bounced-here', 'bounced-at-partners', 'not-delivered')]
+
+    def open_alerts(node):
+        lines = Api(node).get('/v1/shift-report')['parts'][0]['lines']
+        return [line['note'] for line in lines if 'paused' in line['text']]
+
+    ann, peer = lab.place.user('ann'), lab.peers[0].place
+    for node in lab.nodes:
+        for to in peer.user('ann'), peer.user('nobody'), peer.user('nobody'), lab.place.user('nobody'), ann:
+            node.send(ann, [to])
+    expected = [len(lab.nodes) * each for each in (5, 3, 1, 1, 2, 3)]
+    wait_for(lambda: all(figures(node) == expected for node in lab.nodes), 'all have counted')
+    for node in lab.nodes:
+        listed = Api(node).get('/v1/track/search', filter='when:bounced since:-1h')['items']
+        assert len(listed) == expected[-1]
+
+    lab.ask('connector', 'pause', 'to peer1')
+    lab.nodes[0].send(ann, [peer.user('ann')])
+    wait_for(lambda: all(open_alerts(node) == ['unresolved'] for node in lab.nodes), 'all list the alert')

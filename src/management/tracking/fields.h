@@ -18,5 +18,6 @@ enum {
     MESSAGE_ID,
     REFERENCE,
     OUTCOME,
-    CONNECTOR
+    CONNECTOR,
+    WHEN
 };

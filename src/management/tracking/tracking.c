@@ -21,7 +21,6 @@
 #include "management/tracking/renamed_connectors.h"
 #include "mta/retain/track.h"
 #include "store/batch.h"
-#include "ua/failure_cause.h"
 
 enum { RECIPIENTS_MOST = 1000 };
 
@@ -57,6 +56,8 @@ static const struct filter_field fields[] = {
                  .synonyms = shown_outcomes},
     [CONNECTOR] = {"connector", FILTER_TEXT, NULL,
                    "connector over which it was received or relayed"},
+    [WHEN] = {"when", FILTER_WORD, "delivered|bounced",
+              "select by the time of a local delivery or of a bounce, and not of the arrival"},
     {0},
 };
 
@@ -168,14 +169,28 @@ static bool test_arrival(struct search *s, struct tracked_row *row, size_t field
     return test_envelope(s, row->detail, field, term) || (field == TO && search_undecided(s));
 }
 
+/* Returns the value of "when" for a record, or NULL. These are the records of what the time series
+ * counts as delivered, non-delivered and bounced, so a chart and its list agree. */
+static const char *counted_as(const struct store_track *record)
+{
+    if (slice_eq(record->action, SLICE_LIT("not-delivered")) ||
+        slice_eq(record->action, SLICE_LIT("reported-failed")))
+        return "bounced";
+    return slice_eq(record->action, SLICE_LIT("delivered")) ? "delivered" : NULL;
+}
+
 static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
 {
     struct tracked_row *row = ctx;
 
     /* A bare word is not looked for in these fields, because every message would have to be
      * loaded for that. */
-    if (needs_whole_message(field) && term->field != field)
+    if ((needs_whole_message(field) || field == WHEN) && term->field != field)
         return false;
+    if (field == WHEN)
+        return row->arrival ? search_text_matches(term, counted_as(row->arrival)) : !term->negated;
+    if (row->arrival && tracking_of(s)->is_by_step && field != SINCE && field != UNTIL)
+        return search_undecided(s);
     if (field >= SUBJECT && field <= REFERENCE && !row->has_heading && row->arrival) {
         row->heading = heading_tracked(s, row->arrival, &tracking_of(s)->texts);
         row->has_heading = true;
@@ -215,12 +230,17 @@ bool tracking_is_wanted(const struct tracking_search *t, const struct store_trac
     return is;
 }
 
+static bool can_find_message(const struct tracking_search *t, const struct store_track *record)
+{
+    if (t->is_by_step)
+        return counted_as(record) != NULL;
+    return track_begins_report(record) ? t->lists_reports : track_is_arrival(record);
+}
+
 static bool is_arrival_in_period(struct search *s, const struct store_track *record)
 {
-    return (track_begins_report(record) ? tracking_of(s)->lists_reports
-                                        : track_is_arrival(record)) &&
-           record->time_ms >= s->since_ms && record->time_ms < s->until_ms &&
-           tracking_is_wanted(tracking_of(s), record);
+    return can_find_message(tracking_of(s), record) && record->time_ms >= s->since_ms &&
+           record->time_ms < s->until_ms && tracking_is_wanted(tracking_of(s), record);
 }
 
 /* ---- scanning -------------------------------------------------------------------------------- */
@@ -273,6 +293,12 @@ static bool take_unless_ruled_out(void *ctx, const struct store_arrival *arrival
     return take_if_relevant(ctx, &arrival->record);
 }
 
+static bool take_step(void *ctx, const struct store_track *record)
+{
+    ((struct scan *)ctx)->s->reached_ms = record->time_ms;
+    return take_if_relevant(ctx, record);
+}
+
 static int scan_arrivals(struct search *s, struct store *reader)
 {
     const char *key = tracking_of(s)->key;
@@ -287,6 +313,8 @@ static int scan_arrivals(struct search *s, struct store *reader)
     error = before ? X4_OK : store_find_track_since(reader, s->until_ms, &before);
     if (error)
         return error;
+    if (tracking_of(s)->is_by_step)
+        return store_scan_track_before(reader, before, take_step, &scan);
     return store_scan_arrivals(reader, before, prefilter_needs_others(s->filter),
                                take_unless_ruled_out, &scan);
 }
@@ -385,91 +413,12 @@ int tracking_load(struct search *s, struct store *reader, void **rows, size_t co
 
 /* ---- the answer ------------------------------------------------------------------------------ */
 
-static bool is_sought(struct search *s, const json_t *recipient)
-{
-    for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
-        if (!t->negated && (t->field == TO || t->field == FILTER_ANY_FIELD) &&
-            search_address_matches(s, t, x4_json_text(recipient, "address")))
-            return true;
-    }
-    return false;
-}
-
-static const char *status_of(const json_t *recipient)
-{
-    return x4_json_int(recipient, "overdue-ms") ? "overdue" : x4_json_text(recipient, "outcome");
-}
-
-/* Cuts a long list of recipients from its end, but keeps those that the filter names in up to half
- * of the places. So that no bounce or overdue report is hidden, the first recipient with each
- * status is kept too, both among the named recipients and among the others. */
-static void cut_recipients(struct search *s, json_t *recipients, size_t most)
-{
-    json_t *first_named = json_object(), *first_other = json_object();
-    size_t named = 0;
-
-    for (size_t i = json_array_size(recipients); i-- > 0;) {
-        json_t *recipient = json_array_get(recipients, i);
-
-        json_object_set(is_sought(s, recipient) ? first_named : first_other, status_of(recipient),
-                        recipient);
-    }
-    for (size_t i = json_array_size(recipients); json_array_size(recipients) > most && i-- > 0;) {
-        const json_t *recipient = json_array_get(recipients, i);
-        const bool is_named = is_sought(s, recipient);
-
-        if (json_object_get(is_named ? first_named : first_other, status_of(recipient)) ==
-            recipient)
-            continue;
-        if (is_named && named < most / 2)
-            named++;
-        else
-            json_array_remove(recipients, i);
-    }
-    json_decref(first_named);
-    json_decref(first_other);
-}
-
-/* A list with one line for each message can then show the recipient that the user asked about. With
- * a term about outcomes or a bare word, the user may be asking about the other recipients. */
-static void mark_sought(struct search *s, json_t *recipients)
-{
-    if (json_array_size(recipients) < 2)
-        return;
-    for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
-        if (t->field == OUTCOME || t->field == OVERDUE || t->field == FILTER_ANY_FIELD)
-            return;
-    }
-    JSON_FOR(r, recipients) {
-        if (is_sought(s, r))
-            json_object_set_new(r, "matches", json_true());
-    }
-}
-
-static void add_causes(json_t *recipients)
-{
-    JSON_FOR(r, recipients) {
-        if (x4_json_text(r, "reason") && !json_object_get(r, "cause"))
-            json_object_set_new(r, "cause",
-                                ua_failure_cause(x4_json_text(r, "reason"),
-                                                 x4_json_text(r, "diagnostic"),
-                                                 x4_json_text(r, "why")));
-    }
-}
-
 static bool show(struct search *s, void *ctx)
 {
     const struct tracked_row *row = ctx;
     const struct tracked_message *m = row->message;
-    const size_t most = tracking_of(s)->recipients_limit;
-    const size_t count = json_array_size(m->recipients);
 
-    if (count > most) {
-        json_object_set_new(m->json, "more-recipients", json_integer((json_int_t)(count - most)));
-        cut_recipients(s, m->recipients, most);
-    }
-    add_causes(m->recipients);
-    mark_sought(s, m->recipients);
+    tracking_prepare_recipients(tracking_of(s), m);
     if (!tracking_of(s)->shows_private_members)
         mta_track_remove_private(m->json);
     if (row->heading.subject)
@@ -573,6 +522,8 @@ struct tracking_search *tracking_begin(struct control *c, const char *filter,
     search_read_page(&t->search, query);
     t->recipients_limit = admin_query_flag(query, "all-recipients") ? SIZE_MAX : RECIPIENTS_MOST;
     t->lists_reports = asks_for_reports(t->search.filter);
+    for (const struct filter_term *term = t->search.filter->terms; term; term = term->next)
+        t->is_by_step |= term->field == WHEN && !term->negated;
     t->shows_subjects = search_uses_contents(&t->search) ||
                         (admin_query_flag(query, "subjects") && (t->rights & API_CONTENTS));
     if (t->shows_subjects)

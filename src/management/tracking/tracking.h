@@ -36,10 +36,13 @@ struct tracking_search {
     const char *key;              /* text form of wanted; NULL if the parameter is absent */
     size_t recipients_limit;      /* maximum number of recipients shown per message */
     bool lists_reports;           /* the filter requests reports with kind:report */
-    bool shows_subjects;          /* rows have subject and ipm; see tracking_begin() */
-    bool shows_private_members;   /* see mta_track_remove_private() */
-    unsigned rights;              /* the client's API permissions */
-    bool is_at_report;            /* the records currently being listed belong to a report */
+    /* The filter has "when". Messages are then found by the record of a delivery or a bounce, which
+     * takes the place of their arrival. */
+    bool is_by_step;
+    bool shows_subjects;        /* rows have subject and ipm; see tracking_begin() */
+    bool shows_private_members; /* see mta_track_remove_private() */
+    unsigned rights;            /* the client's API permissions */
+    bool is_at_report;          /* the records currently being listed belong to a report */
 
     struct clue *term_clues[FILTER_VALUES_MAX]; /* of terms for an outcome or a connector */
     json_t *connector_histories;                /* for renamed_connectors.c */
@@ -59,6 +62,9 @@ void tracking_clear(struct search *s);
 bool tracking_take(struct search *s, int64_t position, struct slice mts_id);
 /* Implements search_pass.load() for tracked messages. */
 int tracking_load(struct search *s, struct store *reader, void **rows, size_t count);
+
+/* Shortens and annotates the recipients of a message that is about to be printed. */
+void tracking_prepare_recipients(struct tracking_search *t, const struct tracked_message *m);
 
 /* Parses the "mts-id" parameter. On failure, sends an error reply and returns false. */
 bool tracking_read_id(struct tracking_search *t, const char *text, struct admin_reply *reply);

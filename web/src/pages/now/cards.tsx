@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Overview cards that chart traffic and free disk space over the selected time range.
-import { call } from '../../api';
-import { now } from '../../clock';
 import { count, size, withQuery } from '../../format';
 import { live } from '../../live';
-import { useLoad } from '../../resource';
+import { iso } from '../../time';
 import { Section } from '../../ui';
 import { Sparkline } from '../../ui/sparkline';
 import { withoutGaps, type Values } from '../../ui/plot-scale';
@@ -19,14 +17,8 @@ const TRAFFIC = [
   { title: 'Received', counter: 'received', hint: 'Messages and reports from partners' },
   { title: 'Sent', counter: 'sent', hint: 'Messages and reports to partners' },
 ];
-const FAILED = 'outcome:not-delivered,bounced';
-/** A tracking search reads every message in the range, so it is not polled above this count. */
-const MAX_TRACKED = 1000;
-/** Tracking records older than this may have expired. */
-const TRACKED_MS = rangeMs('24h');
 
 const range = () => chosenRange(DEFAULT_RANGE);
-const since = () => `since:-${range().replace('min', 'm')}`;
 const during = () => `in ${rangeText(range())}`;
 const perStep = (series?: Api.Series) => (top: number) =>
   `${count(top)} per ${stepText(series?.['step-s'] ?? 0)}`;
@@ -58,55 +50,20 @@ function Card(props: {
   );
 }
 
-/**
- * Prefers a tracking search, which also finds messages that another MTA has bounced. A busy MTA
- * falls back to the counter, which includes only the recipients that failed on this MTA.
- */
-function NotDelivered({ recent }: { recent?: Api.Series }) {
-  const arrived = recent && total(sumCounters(recent, ['received', 'submitted']));
-  const counted = sumCounters(recent, ['non-delivered']);
-  const here = total(counted);
-  const filter = `${since()} ${FAILED}`;
-  const canTrack = arrived && arrived <= MAX_TRACKED && rangeMs(range()) <= TRACKED_MS;
-  const { data, view } = useLoad(
-    canTrack ? filter : null,
-    (signal) => call('GET /v1/track/search', { query: { filter, limit: MAX_TRACKED }, signal }),
-    { every: 30_000, on: [arrived, here] },
-  );
-  function trackedCount(): number | undefined {
-    if (arrived === 0) return 0;
-    const isComplete = view === filter && data && !data.next;
-    return isComplete ? data.items.length : undefined;
-  }
-  function stepOf({ 'time-ms': ms }: Api.TrackedMessage): number {
-    const position = 1 - (now.peek() - ms) / rangeMs(range());
-    return Math.round((counted.length - 1) * Math.max(0, Math.min(1, position)));
-  }
-  const tracked = trackedCount();
-  const steps = tracked ? data?.items.map(stepOf) : undefined;
-  return (
-    <Card
-      title="Not delivered"
-      figure={recent ? count(tracked ?? here) : '–'}
-      note={recent && tracked === undefined ? `on this MTA, ${during()}` : during()}
-      href={withQuery('/track', { q: filter })}
-      values={counted.map((n, i) => steps?.filter((step) => step === i).length ?? n)}
-      scale={perStep(recent)}
-    />
-  );
-}
-
 export function Cards({ status: { disk, server } }: { status: Api.Status }) {
   const series = useSeries(rangeMs(range()), 61);
   const recent = series.loading ? undefined : series.data;
   const limited = Number.isSafeInteger(disk['free-mib'] * MIB);
   const freeSpace = limited ? recent?.levels['disk-free']?.min : undefined;
-  const counted = (counter: string) => ({
-    figure: recent ? count(total(sumCounters(recent, [counter]))) : '–',
+  const counted = (...counters: string[]) => ({
+    figure: recent ? count(total(sumCounters(recent, counters))) : '–',
     note: during(),
-    values: sumCounters(recent, [counter]),
+    values: sumCounters(recent, counters),
     scale: perStep(recent),
   });
+  // The chart begins at a whole step, slightly before the range. The list must begin there too.
+  const listOf = (step: string) =>
+    withQuery('/track', { q: recent && `when:${step} since:${iso(recent['from-ms'])}` });
   return (
     <Section title="Activity" actions={<RangePicker otherwise={DEFAULT_RANGE} />}>
       <div class="now-cards">
@@ -117,9 +74,14 @@ export function Cards({ status: { disk, server } }: { status: Api.Status }) {
           title="Delivered"
           hint="Deliveries to local mailboxes"
           {...counted('delivered')}
-          href={withQuery('/track', { q: `${since()} outcome:delivered` })}
+          href={listOf('delivered')}
         />
-        <NotDelivered recent={recent} />
+        <Card
+          title="Not delivered"
+          hint="Recipients that have bounced here or at a partner"
+          {...counted('non-delivered', 'bounced')}
+          href={listOf('bounced')}
+        />
         <Card
           title={live.status.value?.nodes ? 'Database' : 'Disk'}
           figure={limited ? size(disk['free-mib'] * MIB) : '–'}
