@@ -86,6 +86,9 @@ enum aftn_form {
  * aftn_form or X4_ENOMEM. The fields of *out are allocated in the arena. */
 int aftn_read(struct slice octets, struct arena *arena, struct aftn_message *out);
 
+/* For a message with a malformed address or origin and without STX: returns what follows the lines
+ * that still look like an address and an origin. */
+struct slice aftn_presumed_text(const struct aftn_message *m);
 /* Returns true if the text seems to contain a second message. This happens when the line loses the
  * end of one message and the start of the next, but also when a text quotes a message. */
 bool aftn_has_second_message(const struct aftn_message *m);

@@ -147,6 +147,39 @@ static int read_parts(struct slice rest, struct arena *arena, struct aftn_messag
     return form >= 0 && aftn_is_cancelled(bare) ? AFTN_CANCELLED : form;
 }
 
+/* Only the lengths of the words are tested, because their characters may be garbled. */
+static bool looks_like_addresses(struct slice words)
+{
+    struct slice word = aftn_take_word(&words);
+
+    if (word.len != AFTN_ADDRESS)
+        return false;
+    while ((word = aftn_take_word(&words)).len) {
+        if (word.len != AFTN_ADDRESS)
+            return false;
+    }
+    return true;
+}
+
+struct slice aftn_presumed_text(const struct aftn_message *m)
+{
+    struct slice rest = m->body;
+
+    for (size_t number = 0; rest.len; number++) {
+        const struct slice line = take_line(&rest);
+        struct slice words = line;
+        const struct slice time = aftn_take_word(&words);
+        const bool has_time =
+            time.len > 0 && ascii_is_digit(time.p[0]) && time.len <= AFTN_TIME + 1;
+
+        if (has_time && words.len > 0)
+            return rest;
+        if (number > 0 && !looks_like_addresses(line))
+            break;
+    }
+    return m->body;
+}
+
 /* An interruption of the circuit can lose the end of one message and the start of the next. */
 static bool has_two_texts(struct slice inside)
 {

@@ -211,6 +211,20 @@ bool gateways_stop_mail(const struct control *c, const char *connector)
     return stops;
 }
 
+bool gateways_cannot_send(struct control *c, const char *connector)
+{
+    const struct known_gateway *k = c->gateways ? behind(c, connector) : NULL;
+    json_auto_t *row = k ? row_of(c, k) : NULL;
+
+    if (!x4_json_text_is(row, "state", "blocked"))
+        return x4_json_text_is(row, "state", "stopped");
+    JSON_FOR(fault, json_object_get(row, "faults")) {
+        if (!x4_json_text_is(fault, "direction", "in"))
+            return true;
+    }
+    return false;
+}
+
 void gateways_explain_connector(struct control *c, json_t *state)
 {
     const struct known_gateway *k = behind(c, x4_json_text(state, "connector"));

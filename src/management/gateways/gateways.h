@@ -42,6 +42,8 @@ json_t *gateways_fault_summary(const char *name, const struct service_fault *fau
 void gateways_metrics(struct control *c, struct admin_metrics *out);
 /* Returns true if the connector leads to a gateway that is stopped or blocked. */
 bool gateways_stop_mail(const struct control *c, const char *connector);
+/* Like gateways_stop_mail(), but ignores faults that affect only inbound mail. */
+bool gateways_cannot_send(struct control *c, const char *connector);
 /* Returns true if the connector leads to a gateway. */
 bool gateways_use_connector(const struct control *c, const char *connector);
 /* If the connector leads to a gateway, adds the gateway's DN and fault to state (API type

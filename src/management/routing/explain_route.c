@@ -6,6 +6,7 @@
 #include "ipm/types/ats.h"
 #include "management/common/forecast_text.h"
 #include "management/common/handlers.h"
+#include "management/gateways/gateways.h"
 #include "management/routing/gateway_entry.h"
 #include "management/routing/routing.h"
 #include "mta/config/lists.h"
@@ -119,6 +120,36 @@ static json_t *answer_json(const char *address, const struct or_address *parsed,
         outage_json(e), "rules", rules_json(f, false), "possible-rules", rules_json(f, true));
 }
 
+static json_t *prospect(const char *outcome, json_t *why)
+{
+    return json_pack("{s:s, s:o*}", "outcome", outcome, "why", why);
+}
+
+/* Says whether a message that arrived now would be passed on at once. Routing notices the failure
+ * of a gateway only when it has mail for that gateway, so its own reports are consulted too. */
+static json_t *prospect_json(struct control *c, const struct mta_route_resolved *f)
+{
+    const struct mta_route_explained *e = &f->route;
+    const char *connector = e->chosen >= 0 ? e->candidate[e->chosen].connector : NULL;
+
+    if (f->originator_refusal)
+        return prospect("bounces", json_string("the originator is not among the originators of "
+                                               "the inbound connector"));
+    if (e->no_route)
+        return prospect(f->default_recipient ? "redirected" : "bounces", json_string(e->no_route));
+    for (size_t i = 0; i < f->rule_count; i++) {
+        const struct conf_rule *rule = f->rules[i].rule;
+
+        if (!f->rules[i].is_uncertain && rule->action == CONF_HOLD)
+            return prospect("waits", json_sprintf("the mail rule %s would hold it",
+                                                  conf_dn_leaf(rule->object->dn)));
+    }
+    if (connector && (!e->is_sending || gateways_cannot_send(c, connector)))
+        return prospect("waits",
+                        json_sprintf("the connector %s is not working", conf_dn_leaf(connector)));
+    return prospect("passes", NULL);
+}
+
 bool control_read_source(void *request, const struct admin_query *query, const char **out)
 {
     struct task *task = request;
@@ -206,6 +237,7 @@ static int try_answer(struct route_request *q, struct arena *arena, json_t **out
         return error;
     *out = answer_json(q->address, &q->parsed.address, &followed);
     add_edition(q, *out);
+    json_object_set_new(*out, "prospect", prospect_json(q->task.c, &followed));
     if (entry.refusal)
         json_object_set_new(*out, "refused-by-gateway", json_true());
     if (entry.caveat)

@@ -37,10 +37,10 @@ def test_a_silence_keeps_its_list_until_each_message_is_passed_on(circuit):
     assert 'originators' in unavailable(site.only_case())['divert']
     site.restrict_originators('AAAAMHAA')
     x.mta.ctl('connector', 'pause', 'to G2')
-    assert re.search('to G2, is not working; nothing was sent', site.act(case, 'divert')[1])
+    assert re.search(r'to G2 is not working\); nothing was sent', site.act(case, 'divert')[1])
     x.mta.ctl('connector', 'resume', 'to G2')
     wait_for(lambda: 'divert' in offered(site.only_case()), 'the alternate works')
-    assert re.search(r'diverted 2 messages; case \d+ still lists 2, because .* AAAAMHAB is not among',
+    assert re.search(r'diverted 2 messages; case \d+ still lists 2, because .* AAAAMHAB .* is not among',
                      site.act(case, 'divert')[1])
     wait_for(lambda: site.arrived(x.second_centre) == [distress, plan], 'distress goes first')
     site.restrict_originators()

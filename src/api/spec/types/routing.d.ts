@@ -78,6 +78,12 @@ declare namespace Api {
     chosen: Dn | null;
     list?: Dn;
     mailbox?: Dn;
+    /**
+     * What would happen to a message that arrived now. It `waits` if a rule holds it, or if the
+     * chosen connector or its gateway is not sending. `redirected` means that only the default
+     * recipient would get it.
+     */
+    prospect: { outcome: 'passes' | 'waits' | 'redirected' | 'bounces'; why?: string };
     /** Only if a connector is chosen: false if it is paused, closed or failing. */
     sending?: boolean;
     /**

@@ -65,7 +65,9 @@ static bool correct(struct request *r, const struct topic *t, struct draft *d)
 
         d->m.text = all;
         slice_take_until(&d->m.text, AFTN_STX);
-        d->m.text = slice_trim(d->m.text.p ? d->m.text : all, "\1\3\v\r\n");
+        if (!d->m.text.p)
+            d->m.text = e->message.body.len ? aftn_presumed_text(&e->message) : all;
+        d->m.text = slice_trim(d->m.text, "\1\3\v\r\n");
     }
     if (t->c.id && case_kind_of(&t->c)->is_of_addressee) {
         draft_to(r, d, slice_str(t->c.address));
@@ -345,21 +347,6 @@ const struct action *action_find(struct request *r, const struct topic *t, const
     return NULL;
 }
 
-/* For an editor: lines end with a line feed, and other control characters are question marks. */
-static json_t *editable(struct request *r, struct slice text)
-{
-    char *plain = arena_alloc(&r->arena, text.len + 1);
-    size_t len = 0;
-
-    for (size_t i = 0; plain && i < text.len; i++) {
-        const uint8_t c = text.p[i];
-
-        if (c != '\r')
-            plain[len++] = (char)(c == '\n' || (c >= ' ' && c <= '~') ? c : '?');
-    }
-    return json_string(plain);
-}
-
 static json_t *draft_json(struct request *r, const struct action *a, const struct draft *d)
 {
     const bool has_text =
@@ -370,8 +357,8 @@ static json_t *draft_json(struct request *r, const struct action *a, const struc
                      "addressees", position_addressees_json(&d->m), "originator",
                      position_text_json(d->m.originator), "filing-time",
                      position_text_json(d->m.filing_time), "optional-data",
-                     has_text ? editable(r, d->m.optional_data) : NULL, "text",
-                     has_text ? editable(r, d->m.text) : NULL);
+                     has_text ? json_string(draft_editable(r, d->m.optional_data)) : NULL, "text",
+                     has_text ? json_string(draft_editable(r, d->m.text)) : NULL);
 }
 
 static json_t *action_json(const struct topic *t, const struct action *a)

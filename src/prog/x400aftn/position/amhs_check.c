@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Predicts what x400d would do with a copy of a message, from its answers to /v1/route. */
+/* Maps the addresses of a message, and asks x400d's /v1/route what would happen to each copy. */
 #include "prog/x400aftn/position/amhs_check.h"
 
 #include "conf/directory/index/aftn.h"
@@ -26,7 +26,6 @@ void amhs_check_end(struct amhs_check *c)
 {
     settings_unref(&c->settings);
     json_decref(c->routes);
-    json_decref(c->gateways);
 }
 
 /* ---- addresses ------------------------------------------------------------------------------- */
@@ -94,82 +93,36 @@ static const json_t *route_of(struct amhs_check *c, const struct aftn_message *m
     return json_object_set_new(c->routes, key.text, route) ? NULL : route;
 }
 
-static int check_originator(const struct aftn_message *m, const json_t *route, struct why *why)
-{
-    if (!x4_json_flag(route, "originator-refused"))
-        return X4_OK;
-    return OBSTACLE("x400d would reject the copy, because %.*s is not among the originators of the "
-                    "gateway's connector",
-                    SLICE_ARG(m->originator));
-}
-
 /* A bounce of such a message comes back to the gateway, so x400d's silence is no obstacle. */
-int amhs_check_relay(struct amhs_check *c, const struct aftn_message *m, struct why *why)
+size_t amhs_check_count_bounces(struct amhs_check *c, const struct aftn_message *m, struct why *why)
 {
-    if (amhs_check_mapping(c, m, why))
-        return X4_ESTATE;
+    size_t count = 0;
+
     for (size_t i = 0; i < m->addressee_count; i++) {
-        const json_t *route = route_of(c, m, m->addressees[i]);
+        const json_t *prospect = json_object_get(route_of(c, m, m->addressees[i]), "prospect");
 
-        if (check_originator(m, route, why))
-            return X4_ESTATE;
-        if (x4_json_text(route, "no-route") && !x4_json_text(route, "default-recipient"))
-            return OBSTACLE("the copy for %.*s would bounce: %s", SLICE_ARG(m->addressees[i]),
-                            x4_json_text(route, "no-route"));
+        if (x4_json_text_is(prospect, "outcome", "bounces") && count++ == 0)
+            OBSTACLE("the copy for %.*s would bounce: %s", SLICE_ARG(m->addressees[i]),
+                     x4_json_text_or(prospect, "why", ""));
     }
-    return X4_OK;
-}
-
-static bool cannot_send(const json_t *gateway)
-{
-    if (!x4_json_text_is(gateway, "state", "blocked"))
-        return x4_json_text_is(gateway, "state", "stopped");
-    JSON_FOR(fault, json_object_get(gateway, "faults")) {
-        if (!x4_json_text_is(fault, "direction", "in"))
-            return true;
-    }
-    return false;
-}
-
-/* Routing notices the failure of a gateway only when it has mail for that gateway. */
-static bool leads_to_failed_gateway(struct amhs_check *c, const char *connector)
-{
-    struct why why;
-
-    if (!c->gateways)
-        (void)api_get(c->g->api, "/v1/gateways", &c->gateways, &why);
-    JSON_FOR(gateway, c->gateways) {
-        if (conf_dn_equal(x4_json_text_or(gateway, "connector", ""), connector))
-            return cannot_send(gateway);
-    }
-    return false;
+    return count;
 }
 
 static int check_alternate(struct amhs_check *c, const struct aftn_message *m, struct slice to,
                            struct why *why)
 {
-    const json_t *route = route_of(c, m, to);
-    const char *chosen = x4_json_text(route, "chosen");
-    const bool is_failing = json_is_false(json_object_get(route, "sending"));
+    const json_t *route = route_of(c, m, to), *prospect = json_object_get(route, "prospect");
+    const char *own = c->settings->connector;
 
-    if (!route)
-        return OBSTACLE("x400d has not answered the query for a route to %.*s", SLICE_ARG(to));
-    if (check_originator(m, route, why))
-        return X4_ESTATE;
-    if (!chosen)
-        return OBSTACLE("there is no alternate route to %.*s (%s)", SLICE_ARG(to),
-                        x4_json_text_or(route, "no-route", ""));
-    if (c->settings->connector && conf_dn_equal(chosen, c->settings->connector))
+    if (!prospect)
+        return OBSTACLE("x400d has not answered the query for a route to %.*s%s", SLICE_ARG(to),
+                        route ? ", because it runs an older release than the gateway" : "");
+    if (own && conf_dn_equal(x4_json_text_or(route, "chosen", ""), own))
         return OBSTACLE("the route to %.*s leads back to this circuit", SLICE_ARG(to));
-    if (is_failing || leads_to_failed_gateway(c, chosen))
-        return OBSTACLE("the alternate route to %.*s, over the connector %s, is not working",
-                        SLICE_ARG(to), conf_dn_leaf(chosen));
-    JSON_FOR(rule, json_object_get(route, "rules")) {
-        if (x4_json_text_is(rule, "action", "hold"))
-            return OBSTACLE("the mail rule %s would hold the copy for %.*s",
-                            conf_dn_leaf(x4_json_text_or(rule, "rule", "")), SLICE_ARG(to));
-    }
-    return X4_OK;
+    if (x4_json_text_is(prospect, "outcome", "passes"))
+        return X4_OK;
+    return OBSTACLE("there is no alternate route to %.*s for a message from %.*s (%s)",
+                    SLICE_ARG(to), SLICE_ARG(m->originator), x4_json_text_or(prospect, "why", ""));
 }
 
 int amhs_check_diversion(struct amhs_check *c, const struct aftn_message *m, struct why *why)

@@ -9,8 +9,7 @@
 struct amhs_check {
     const struct gateway *g;
     struct settings *settings;
-    json_t *routes;   /* x400d's answers, because most messages of a list have the same route */
-    json_t *gateways; /* the status of the site's gateways, once it has been fetched */
+    json_t *routes; /* x400d's answers, because most messages of a list have the same route */
     bool is_unanswered;
 };
 
@@ -19,9 +18,10 @@ void amhs_check_end(struct amhs_check *c);
 
 /* Fails if the message would reach nobody, because the address tables lack an address. */
 int amhs_check_mapping(const struct amhs_check *c, const struct aftn_message *m, struct why *why);
-/* For a message that came from the AFTN: fails if it would reach nobody, or would bounce. It may
- * wait in x400d like any other message. */
-int amhs_check_relay(struct amhs_check *c, const struct aftn_message *m, struct why *why);
+/* Returns the number of addressees whose copy would bounce, and describes the first in `why`. The
+ * other copies may wait in x400d like any other message. */
+size_t amhs_check_count_bounces(struct amhs_check *c, const struct aftn_message *m,
+                                struct why *why);
 /* For a message that was meant for this circuit: fails unless each addressee has another route that
  * works now. */
 int amhs_check_diversion(struct amhs_check *c, const struct aftn_message *m, struct why *why);

@@ -79,13 +79,21 @@ static const char *words_for(struct request *r, const struct action *a, const st
 static int make_ready(struct request *r, const struct topic *t, const struct action *a,
                       struct draft *d, const char **sent)
 {
+    struct why obstacle = {.text = ""};
     int error = draft_complete(r, a, d);
 
-    if (!error)
-        error = refuse_for_now(r, obstacles_check_draft(r, t, a, d, &r->why));
     if (error)
         return error;
+    error = obstacles_check_draft(r, t, a, d, &obstacle);
+    if (error) {
+        r->why = obstacle;
+        return refuse_for_now(r, error);
+    }
     *sent = words_for(r, a, d);
+    if (*sent && *obstacle.text) {
+        d->caveat = arena_str(&r->arena, slice_str(obstacle.text));
+        *sent = arena_printf(&r->arena, "%s (but %s)", *sent, obstacle.text);
+    }
     return *sent ? X4_OK : X4_ENOMEM;
 }
 
@@ -386,6 +394,7 @@ static int find_topic(struct request *r, struct topic *t)
 
 int command_dry_run(struct request *r, struct topic *t, struct draft *d)
 {
+    json_t *draft = json_object_get(r->command, "draft");
     const struct action *a;
     const char *sent;
     int error = check_form(r);
@@ -399,6 +408,10 @@ int command_dry_run(struct request *r, struct topic *t, struct draft *d)
      * audited. */
     if (!a || !a->prepare || !draft_typed(r, "text"))
         return REFUSE("a preview requires an action that sends text you have entered");
+    /* An editor sends only what was changed, so an unchanged text is previewed as it is stored. */
+    if (a->effect != SENDS_NEW && r->sees_contents &&
+        x4_json_text_is(draft, "text", draft_editable(r, d->m.text)))
+        json_object_del(draft, "text");
     return make_ready(r, t, a, d, &sent);
 }
 

@@ -12,6 +12,30 @@ const char *draft_typed(const struct request *r, const char *name)
     return x4_json_text(json_object_get(r->command, "draft"), name);
 }
 
+const char *draft_editable(struct request *r, struct slice text)
+{
+    char *plain = arena_alloc(&r->arena, text.len + 1);
+    size_t len = 0;
+
+    for (size_t i = 0; plain && i < text.len; i++) {
+        const uint8_t c = text.p[i];
+
+        if (c != '\r')
+            plain[len++] = (char)(c == '\n' || (c >= ' ' && c <= '~') ? c : '?');
+    }
+    return plain ? plain : "";
+}
+
+/* The channel's character set does not limit a received message on its way into the AMHS. */
+struct aftn_text_rules draft_text_rules(const struct request *r, const struct draft *d)
+{
+    struct aftn_text_rules rules = channel_text_rules(r->g);
+
+    if (d->into_amhs && d->cause && d->cause->kept.direction == JOURNAL_IN)
+        rules.full_ia5 = true;
+    return rules;
+}
+
 static void take_capitals(struct request *r, const char *name, struct slice *field)
 {
     char *text =
@@ -24,9 +48,10 @@ static void take_capitals(struct request *r, const char *name, struct slice *fie
 }
 
 /* A person can still choose other words, so nothing that was typed becomes a question mark. */
-static int fit_texts(struct request *r, struct aftn_message *m, bool keeps_text)
+static int fit_texts(struct request *r, struct draft *d, bool keeps_text)
 {
-    const struct aftn_text_rules rules = channel_text_rules(r->g);
+    const struct aftn_text_rules rules = draft_text_rules(r, d);
+    struct aftn_message *m = &d->m;
     struct slice rest = slice_trim(slice_str(draft_typed(r, "text")), "\r\n");
     struct buf lines, fitted;
     unsigned loss = 0;
@@ -123,5 +148,5 @@ int draft_complete(struct request *r, const struct action *a, struct draft *d)
             return REFUSE("addressees: at most %d are allowed", AFTN_ADDRESSEES_READ);
     }
     error = check_heading(r, &d->m);
-    return error ? error : fit_texts(r, &d->m, keeps_text);
+    return error ? error : fit_texts(r, d, keeps_text);
 }

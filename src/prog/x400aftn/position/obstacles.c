@@ -33,6 +33,19 @@ static void await_mapping(const struct gateway *g, const struct aftn_message *m)
     }
 }
 
+/* A case must stay open until all addressees have its message. Any other message is worth sending
+ * if it reaches somebody, and `why` then names a copy that will bounce. */
+static int check_relay(struct amhs_check *check, const struct aftn_message *m, bool closes_case,
+                       struct why *why)
+{
+    size_t bounces;
+
+    if (amhs_check_mapping(check, m, why))
+        return X4_ESTATE;
+    bounces = amhs_check_count_bounces(check, m, why);
+    return bounces > 0 && (closes_case || bounces == m->addressee_count) ? X4_ESTATE : X4_OK;
+}
+
 static int check_amhs(const struct gateway *g, const struct topic *t, const struct action *a,
                       const struct draft *d, struct why *why)
 {
@@ -43,10 +56,8 @@ static int check_amhs(const struct gateway *g, const struct topic *t, const stru
     amhs_check_begin(&check, g);
     if (is_copy && d->cause->kept.direction == JOURNAL_OUT)
         error = amhs_check_diversion(&check, &d->m, why);
-    else if (is_copy && t->c.id)
-        error = amhs_check_relay(&check, &d->m, why);
     else
-        error = amhs_check_mapping(&check, &d->m, why);
+        error = check_relay(&check, &d->m, is_copy && t->c.id, why);
     amhs_check_end(&check);
     return error;
 }

@@ -82,18 +82,22 @@ static void show_messages(struct request *r, const struct aftn_message *messages
     }
 }
 
-static int preview_command(struct request *r, const struct aftn_text_rules *rules)
+static int preview_command(struct request *r)
 {
     struct draft d = {.cause = NULL};
     struct aftn_message *parts = &d.m;
     struct topic t;
     const int error = command_dry_run(r, &t, &d);
+    const struct aftn_text_rules rules = draft_text_rules(r, &d);
     int count = 1;
 
+    describe_text(r, slice_str(draft_typed(r, "text")), &rules);
     if (error)
         return error;
+    if (d.caveat)
+        ADD_LINE("problems", "The message will be sent, but %s.", d.caveat);
     if (!d.into_amhs)
-        count = aftn_split(&d.m, rules, &r->arena, &parts);
+        count = aftn_split(&d.m, &rules, &r->arena, &parts);
     if (count < 0)
         return count;
     show_messages(r, parts, (size_t)count);
@@ -207,8 +211,9 @@ int answer_preview(struct request *r)
     int error;
 
     r->answer = json_pack("{s:[], s:[], s:[]}", "messages", "problems", "notes");
-    describe_text(r, field(draft ? draft : r->command, "text"), &rules);
-    error = draft ? preview_command(r, &rules) : preview_mail(r);
+    if (!draft)
+        describe_text(r, field(r->command, "text"), &rules);
+    error = draft ? preview_command(r) : preview_mail(r);
     is_rejected = error == X4_EINVAL || error == X4_ESTATE;
     if (!is_rejected || !*r->why.text)
         return error;

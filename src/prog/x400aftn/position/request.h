@@ -45,6 +45,7 @@ struct draft {
     bool into_amhs;
     struct aftn_message m;
     const struct entry *cause; /* the entry that the draft answers or corrects, or NULL */
+    const char *caveat;        /* describes a copy that will bounce, or is NULL */
 };
 /* Returns the message that an action on the topic would send. */
 const struct entry *acted_on(const struct topic *t);
@@ -96,11 +97,16 @@ const char *bulk_skip_reason(const struct entry *e);
 
 /* Returns a member of the command's AftnDraft, or NULL. */
 const char *draft_typed(const struct request *r, const char *name);
+/* Returns a text as an editor shows it: lines end with a line feed, and other control characters
+ * are question marks. */
+const char *draft_editable(struct request *r, struct slice text);
+struct aftn_text_rules draft_text_rules(const struct request *r, const struct draft *d);
 int draft_complete(struct request *r, const struct action *a, struct draft *d);
 
 /* ---- obstacles.c ----------------------------------------------------------------------------- */
 
-/* Fails if the action cannot send this draft at present. */
+/* Fails if the action cannot send this draft at present. After a success, `why` may describe a copy
+ * that will bounce. */
 int obstacles_check_draft(struct request *r, const struct topic *t, const struct action *a,
                           const struct draft *d, struct why *why);
 /* Fails if the action should not be offered at present. `d` is the draft that it proposes. */

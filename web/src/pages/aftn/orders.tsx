@@ -12,8 +12,10 @@ import { OrderPreview } from './preview';
 export const ordersGiven = signal(0);
 
 export async function order(gateway: string, body: Api.AftnOrder): Promise<void> {
-  const answer = await call('POST /v1/aftn/orders', { query: { gateway }, body });
-  ordersGiven.value++;
+  // A refusal may mean that another operator was first, so it refreshes the page too.
+  const answer = await call('POST /v1/aftn/orders', { query: { gateway }, body }).finally(
+    () => ordersGiven.value++,
+  );
   toast(`You ${answer['already-ms'] ? 'had already' : 'have'} ${answer.done}`);
 }
 
@@ -86,7 +88,7 @@ export function DraftDialog({ gateway, action, about, onClose }: ActionProps) {
               />
             )}
           </Field>
-          {draft.text && (
+          {draft.text && (action.action !== 'correct' || Object.keys(changes).length > 0) && (
             <OrderPreview
               gateway={gateway}
               order={{ ...about, action: action.action, draft: { ...changes, text: draft.text } }}
