@@ -256,7 +256,7 @@ def test_what_would_be_left_behind_is_deleted_with_force_only(pair):
     london.ctl('connector', 'disable', 'to-paris')
     london.send(london.place.user('ann'), [paris.place.user('ann')])
     code, _, err = london.run('delete', 'to-paris')
-    assert code == REFUSED and '1 queued message will be rerouted' in err
+    assert code == REFUSED and '1 queued message will bounce' in err and 'rerouted' not in err
     assert [item['state'] for item in london.queue()] == ['ready']
     london.ctl('delete', 'ann', '--dry-run')  # empty, and only asked for
     london.ctl('delete', 'bob')

@@ -33,7 +33,8 @@ struct change {
     bool dry_run;
     bool if_no_impact, is_withheld;
     bool committing;
-    bool abandoned; /* Shutdown began while the store was being read. */
+    bool strands_mail; /* A removed connector has queued mail. */
+    bool abandoned;    /* Shutdown began while the store was being read. */
     /* Monotonic deadline for other nodes to activate the change, set once it is active here. */
     int64_t wait_until;
     struct conf_diff *changes; /* removed objects come first */
@@ -138,9 +139,9 @@ static void answer(struct change *ch)
     json_t *impact = json_array_size(ch->impact) ? ch->impact : NULL;
     json_t *withheld = ch->is_withheld ? json_true() : NULL;
 
-    ch->rest =
-        task_keep(ch, json_pack("{s:I, s:O*, s:O*, s:o*}", "revision", revision_in_force(ch),
-                                "harms", impact, "queued", ch->queued, "withheld", withheld));
+    ch->rest = task_keep(ch, json_pack("{s:I, s:O*, s:O*, s:o*}", "revision", revision_in_force(ch),
+                                       "harms", impact, "queued", ch->dry_run ? ch->queued : NULL,
+                                       "withheld", withheld));
     if (json_array_size(ch->left_behind))
         json_object_set(ch->rest, "left-behind", ch->left_behind);
     if (routing)
@@ -281,11 +282,7 @@ static void warn_of_connector(struct change *ch, const char *dn)
     if (!q)
         return;
     json_array_append_new(ch->stranded, json_string(dn));
-    if (mta_queue_length(q))
-        json_array_append_new(ch->warnings,
-                              json_sprintf("%s: %zu queued %s will be rerouted", dn,
-                                           mta_queue_length(q),
-                                           mta_queue_length(q) == 1 ? "message" : "messages"));
+    ch->strands_mail |= mta_queue_length(q) > 0;
 }
 
 static void continue_change(void *ctx);
@@ -384,14 +381,34 @@ static bool check_next_removal(struct change *ch)
     return true;
 }
 
+static bool needs_preview(const struct change *ch)
+{
+    const struct mta *mta = control_mta(ch->task.c);
+    const bool may_have_mail = mta_node_ops(mta)->shares_queues || mta_item_count(mta) > 0;
+
+    return ch->strands_mail || (ch->dry_run && ch->prepared->needs_preview && may_have_mail);
+}
+
+static void answer_or_commit(struct change *ch)
+{
+    ch->committing = !ch->dry_run;
+    if (ch->committing)
+        store_commit(&ch->prepared->txn, change_done, ch);
+    else
+        answer(ch);
+}
+
 static void preview_rerouting(struct change *ch)
 {
     if (!ch->preview)
         ch->preview = reroute_preview_new(&ch->task, ch->prepared->settings);
-    if (!ch->preview || reroute_preview_step(ch->preview, &ch->queued))
+    if (!ch->preview || reroute_preview_step(ch->preview, &ch->queued)) {
         refuse_change(ch, X4_ENOMEM);
-    else if (ch->queued)
-        answer(ch);
+    } else if (ch->queued) {
+        JSON_FOR(dn, ch->stranded)
+            reroute_preview_warn_of_removal(ch->preview, json_string_value(dn), ch->warnings);
+        answer_or_commit(ch);
+    }
 }
 
 static void continue_change(void *ctx)
@@ -409,15 +426,10 @@ static void continue_change(void *ctx)
             task_read(ch, count_entries, warn_of_entries);
             return;
         }
-        ch->committing = !ch->dry_run;
-        if (ch->committing)
-            store_commit(&ch->prepared->txn, change_done, ch);
-        else if (ch->prepared->needs_preview &&
-                 (mta_node_ops(control_mta(ch->task.c))->shares_queues ||
-                  mta_item_count(ch->task.c->p.mta) > 0))
+        if (needs_preview(ch))
             preview_rerouting(ch);
         else
-            answer(ch);
+            answer_or_commit(ch);
         return;
     }
     task_wake_in(ch, 0);

@@ -245,3 +245,30 @@ int reroute_preview_step(struct reroute_preview *s, json_t **result)
         task_wake_in(s->owner, 0);
     return s->failed ? X4_ENOMEM : X4_OK;
 }
+
+/* ---- a connector that the change removes ----------------------------------------------------- */
+
+static void warn_of(json_t *warnings, const char *dn, int64_t count, const char *fate)
+{
+    if (count > 0)
+        json_array_append_new(warnings,
+                              json_sprintf("%s: %lld queued %s will %s", dn, (long long)count,
+                                           count == 1 ? "message" : "messages", fate));
+}
+
+void reroute_preview_warn_of_removal(const struct reroute_preview *s, const char *dn,
+                                     json_t *warnings)
+{
+    const struct mta_queue *queue = mta_find_queue(control_mta(s->task.c), dn);
+    const int64_t length = queue ? (int64_t)mta_queue_length(queue) : 0;
+    int64_t rerouted = 0, bounced = 0;
+
+    JSON_FOR(route, json_object_get(s->result, "routes")) {
+        if (names(route, "from", dn))
+            *(x4_json_text(route, "to") ? &rerouted : &bounced) += x4_json_int(route, "count");
+    }
+    warn_of(warnings, dn, bounced, "bounce, because a recipient has no other route");
+    warn_of(warnings, dn, rerouted, "be rerouted");
+    warn_of(warnings, dn, length - rerouted - bounced,
+            "be rerouted if there is another route, and will otherwise bounce");
+}

@@ -36,6 +36,10 @@ struct reroute_preview *reroute_preview_new(struct task *owner, struct mta_setti
  * last batch, and is then a borrowed reference (API type ChangedRoutes). Returns X4_OK or
  * X4_ENOMEM. */
 int reroute_preview_step(struct reroute_preview *preview, json_t **result);
+/* After the last step: appends sentences about what happens to the mail that is queued for a
+ * connector that the change removes. */
+void reroute_preview_warn_of_removal(const struct reroute_preview *preview, const char *dn,
+                                     json_t *warnings);
 
 /* Returns a mail rule as the API type Rule, or NULL if out of memory. */
 json_t *control_describe_rule(const struct conf_object *rule);

@@ -31,31 +31,47 @@ static const char *destination(struct mta_work *w, struct mta_settings *settings
     return dn ? dn : "";
 }
 
-/* Would the new settings send this recipient elsewhere? supposed caches the choices of connectors
- * under the new settings, and the work caches those under the present ones. */
-static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct mta_preview *f,
-                           struct mta_choices *supposed)
+/* Returns where the new settings would send this recipient instead, "" for nowhere, or NULL if the
+ * change does not affect it. supposed caches the choices of connectors under the new settings, and
+ * the work caches those under the present ones. */
+static const char *new_destination(struct mta_work *w, const struct mta_route_query *query,
+                                   const struct mta_preview *f, struct mta_choices *supposed)
 {
-    const struct mta_route_query query = mta_route_query_for(w, recipient, "");
-    struct mta_route_query then = query;
+    struct mta_route_query then = *query;
     const char *to, *here = w->replaced->queue->dn;
 
     then.choices = supposed;
     to = destination(w, f->settings, &then);
     if (conf_dn_equal(to, here))
-        return false;
+        return NULL;
     /* Routing prefers another connector already: that is not due to the change. */
-    if (conf_dn_equal(to, destination(w, w->mta->settings, &query)) &&
+    if (conf_dn_equal(to, destination(w, w->mta->settings, query)) &&
         directory_find(f->settings->directory, here))
-        return false;
-    f->changed(f->ctx,
-               &(struct mta_route_change){w->replaced, w->mts_id, query.to, *to ? to : NULL});
-    return true;
+        return NULL;
+    return to;
+}
+
+/* A recipient that loses its route matters more than one that gets another route. */
+static void report_change(struct mta_work *w, const struct mta_preview *preview)
+{
+    struct mta_choices supposed = {.arena = w->arena};
+    struct mta_route_change change = {w->replaced, w->mts_id};
+
+    for (size_t i = 0; i < mta_work_item_count(w) && (change.to || !change.recipient); i++) {
+        const struct mta_route_query query = mta_route_query_for(w, w->recipients.index[i], "");
+        const char *to = new_destination(w, &query, preview, &supposed);
+
+        if (to && (!change.recipient || !*to)) {
+            change.recipient = query.to;
+            change.to = *to ? to : NULL;
+        }
+    }
+    if (change.recipient)
+        preview->changed(preview->ctx, &change);
 }
 
 static int preview_item(struct mta *mta, struct mta_item *item, struct mta_preview *preview)
 {
-    struct mta_choices supposed;
     struct mta_work *w;
     int error;
 
@@ -64,11 +80,8 @@ static int preview_item(struct mta *mta, struct mta_item *item, struct mta_previ
     error = mta_work_load(mta, item, &w);
     if (error)
         return error;
-    supposed = (struct mta_choices){.arena = w->arena};
     preview->octets += w->stored.len;
-    for (size_t i = 0; i < mta_work_item_count(w); i++)
-        if (goes_elsewhere(w, w->recipients.index[i], preview, &supposed))
-            break;
+    report_change(w, preview);
     error = w->error;
     mta_work_free(&w);
     return error;

@@ -10,7 +10,7 @@
 struct mta_route_change {
     const struct mta_item *item;
     const char *mts_id;
-    const struct or_address *recipient; /* the first recipient whose route would change */
+    const struct or_address *recipient; /* the first that loses its route, or else changes it */
     const char *to;                     /* DN of a connector or mailbox; NULL: no route */
 };
 
