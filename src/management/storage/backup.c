@@ -239,9 +239,10 @@ void control_backup(void *ctx, const struct admin_query *query, struct admin_rep
 void control_complete_backup(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
+    const bool lacks_services = admin_query_flag(query, "store-only") &&
+                                conf_next_served(mta_directory(control_mta(c)), NULL);
     json_t *record;
 
-    (void)query;
     if (c->cluster_view) /* In a cluster, the client dumps the database directly. */
         c->backup = (struct backup_attempt){mta_wall(control_mta(c)), WHOLE};
     if (!c->backup.begun_ms || strcmp(c->backup.state, WHOLE) != 0) {
@@ -253,7 +254,7 @@ void control_complete_backup(void *ctx, const struct admin_query *query, struct 
         return;
     }
     record = record_of(c, reply);
-    record_success(c, record, true);
+    record_success(c, record, !lacks_services);
     admin_reply_json(reply, record);
 }
 

@@ -110,7 +110,11 @@ test('job: make a backup that can be restored', async (world) => {
     await ada.click('Download a backup');
     await ada.confirmPassword();
   });
-  await ada.sees('was downloaded. It contains no damaged messages');
+  await ada.sees('The store has no damaged messages');
+  await ada.sees('was sent to your browser');
+  assert.equal((await london.api<Api.BackupState>('GET /v1/backup/state')).last, undefined);
+  await ada.check('backup-unconfirmed');
+  await ada.click('The file is saved');
   await ada.sees(/The last complete backup was made at .* by ada/);
   await ada.check('backup');
 
@@ -146,6 +150,7 @@ test('a failed backup is a warning with its reason and command, until one succee
     await ada.click('Download a backup');
     await ada.confirmPassword();
   });
+  await ada.click('The file is saved');
   await ada.seesNo(reason);
 });
 

@@ -74,7 +74,8 @@ CALL(POST, "/v1/backup/failed", EVERYTHING, NONE, JSON, fail_backup, HERE(ALWAYS
             {"store-only", "boolean", "a successful store-only backup resolves the alert"},
             {"damaged", "boolean", "the store itself is damaged; makes the alert critical"}))
 CALL(POST, "/v1/backup/complete", EVERYTHING, NONE, JSON, complete_backup, HERE(ALWAYS),
-     "Mark the latest partial backup as complete after the rest of the site has been saved")
+     "Mark the latest partial backup as complete after it has been saved with the rest of the site",
+     PARAMS({"store-only", "boolean", "the files of the companion services have not been saved"}))
 CALL(POST, "/v1/backup/copy", EVERYTHING, NONE, JSON, report_copy, HERE(ALWAYS),
      "Report an attempt to copy the companion services to the standby host",
      PARAMS({"alarm", "integer", "seconds until a successful copy is overdue; 0 or omitted: stop "

@@ -35,7 +35,7 @@ async function begin(): Promise<Asked> {
   const ms = (await call('POST /v1/backup/prepare'))['time-ms'];
   const mta = live.status.peek()?.['mta-name'].replace(/[^\w-]/g, '_') ?? '';
   const file = `x400d-${mta}-${iso(ms).slice(0, 16).replace(':', '')}Z.tar`;
-  startDownload(file, apiUrl('/v1/backup'));
+  startDownload(file, apiUrl('/v1/backup', { query: { partial: true } }));
   return { ms, file };
 }
 
@@ -50,32 +50,44 @@ async function countDamaged(signal: AbortSignal): Promise<number> {
   return damaged;
 }
 
-/** A backup copies the store with any damage that it has, so the store is checked afterwards. */
-function Finished({ asked }: { asked: Asked }) {
+/**
+ * A page cannot see whether the browser has saved a download, so only the user can record the
+ * backup. It copies the store with any damage that it has, so the store is checked afterwards.
+ */
+function Finished({ asked, isRecorded }: { asked: Asked; isRecorded: boolean }) {
   const { data: damaged, error } = useLoad(asked.file, countDamaged);
-  const sent = (
-    <>
-      <Text>{asked.file}</Text> was downloaded.
-    </>
-  );
-  if (error)
-    return (
-      <Notice tone="warn">
-        {sent} The store could not be checked: <Text>{error.message}</Text>
-      </Notice>
-    );
-  if (damaged === undefined) return <Notice tone="busy">{sent} Checking its messages…</Notice>;
-  if (!damaged) return <Notice tone="ok">{sent} It contains no damaged messages.</Notice>;
+  const record = () => call('POST /v1/backup/complete', { query: { 'store-only': true } });
   return (
-    <Notice tone="warn">
-      {sent} However, {plural(damaged, 'message is', 'messages are')} damaged in both the store and
-      this backup. Restoring the backup requires <code>--force</code>; <code>x400d --check</code>{' '}
-      explains how to remove damaged messages.
-    </Notice>
+    <>
+      {!isRecorded && (
+        <Notice tone="warn">
+          <p>
+            <Text>{asked.file}</Text> was sent to your browser. It counts as a backup only when you
+            confirm that the browser has saved it.
+          </p>
+          <Button onClick={record}>The file is saved</Button>
+        </Notice>
+      )}
+      {error ? (
+        <Notice tone="warn">
+          The store could not be checked: <Text>{error.message}</Text>
+        </Notice>
+      ) : damaged ? (
+        <Notice tone="warn">
+          {plural(damaged, 'message is', 'messages are')} damaged in both the store and this backup.
+          Restoring the backup requires <code>--force</code>; <code>x400d --check</code> explains
+          how to remove damaged messages.
+        </Notice>
+      ) : (
+        <Notice tone={damaged === 0 ? 'ok' : 'busy'}>
+          {damaged === 0 ? 'The store has no damaged messages.' : 'Checking the messages…'}
+        </Notice>
+      )}
+    </>
   );
 }
 
-function Attempt({ attempt, asked }: Pick<Api.BackupState, 'attempt'> & { asked?: Asked }) {
+function Attempt({ attempt, last, asked }: Omit<Api.BackupState, 'possible'> & { asked?: Asked }) {
   if (asked && (attempt?.['time-ms'] ?? 0) < asked.ms)
     return now.value - asked.ms < BEGINS_WITHIN_MS ? (
       <Notice tone="busy">Starting the backup…</Notice>
@@ -110,7 +122,7 @@ function Attempt({ attempt, asked }: Pick<Api.BackupState, 'attempt'> & { asked?
     default:
       return (
         <>
-          {asked && <Finished asked={asked} />}
+          {asked && <Finished asked={asked} isRecorded={(last?.['time-ms'] ?? 0) >= asked.ms} />}
           {attempt?.['not-compacted'] && (
             <Notice tone="warn">
               The last backup includes free space, which may contain deleted mail:{' '}
@@ -239,8 +251,8 @@ export default function Backup() {
         {({ possible, last, attempt }) =>
           possible ? (
             <>
-              <Attempt {...{ attempt, asked }} />
-              {(last ?? !asked) && <Last last={last} />}
+              <Attempt {...{ attempt, last, asked }} />
+              <Last last={last} />
               <OfFiles file={asked?.file} />
             </>
           ) : (
