@@ -133,9 +133,10 @@ CAUSE(IN_DOUBT, "submission-in-doubt", EFFECT_NEEDS_REVIEW, "have a submission i
 CAUSE(HELD_FILE, "file-held", EFFECT_NEEDS_REVIEW, "have a file that cannot be sent",
       "Correct or remove the file", SHOW_LOG, NULL, FAULT_INBOUND)
 CAUSE(FAILED_FILES, "files-failed", EFFECT_NEEDS_REVIEW, "have failed files",
-      "Read their status files, make sure that the partner lacks them, then move them to the 'out' "
-      "folder or delete them", SHOW_LOG, NULL,
-      FAULT_INBOUND, FAULT_OF_FOLDER)
+      "List them with x400drop find --state failed. Make sure that the partner lacks a file, then "
+      "resend it with x400drop resend, or delete it", SHOW_LOG, NULL, FAULT_INBOUND,
+      FAULT_OF_FOLDER)
+/* Needed beside 0.8, whose x400drop reports this. */
 CAUSE(BOUNCES_SAVED, "bounces-saved", EFFECT_NEEDS_REVIEW, "have bounces that need a review",
       "Read them, send the files again if necessary, then delete the bounces", SHOW_LOG, NULL,
       FAULT_INBOUND, FAULT_OF_FOLDER)

@@ -764,7 +764,7 @@ EVENT(DROP_WRITERS_UNSEEN, 20807, WARNING, RESOURCE,
 EVENT(DROP_REPEATED, 20808, INFO, X400,
       "{mts-id}: duplicate message, not written to {partner}/in again", "")
 EVENT(DROP_NOT_NOTIFIED, 20810, WARNING, X400, "{mts-id}: received from {partner}, but {detail}",
-      "Inform the partner, who may be waiting for the notification, and delete the file in warnings/.")
+      "Inform the partner, who may be waiting for the notification, and delete the notice in failed/.")
 EVENT(DROP_PREVIOUSLY_FETCHED, 20811, WARNING, X400,
       "{mts-id}: another client may have fetched this message before, so it was stored as {partner}/previously-fetched/{file}",
       "Check whether it has been processed. If so, delete the file; otherwise move it to in/.")
@@ -774,7 +774,7 @@ EVENT(DROP_ARRIVED_TRUNCATED, 20812, WARNING, X400,
 EVENT(DROP_INTERCHANGE, 20813, INFO, X400,
       "interchange {reference} ({type}) from {sender} to {recipient} is {state}: partner {partner}, file {file} ({id})", "")
 EVENT(DROP_BOUNCE_SAVED, 20814, WARNING, X400,
-      "{mts-id}: a bounce that changes no status file was stored as {partner}/bounces/{file}",
+      "{mts-id}: a bounce that changes no status file was stored as {partner}/failed/{file}",
       "Read it, send the file again if necessary, and delete the files of the bounce.")
 EVENT(DROP_HELD, 20830, WARNING, X400, "{partner}/out/{file} was not sent: {detail}",
       "Have the application that wrote the file complete or replace it, or delete the file. The check and edi-ids settings determine which files may be sent. To send a repeat or a leftover deliberately, add .resend to its name.")

@@ -16,7 +16,7 @@ def test_another_node_finishes_a_submission_and_all_know_of_trouble(lab, form):
         drop.configure(control=str(second.socket))
         drop.put('self', 'empty', b'')
         wait_for(lambda: drop.run('--once')[0] == 0, 'the node knows the mailbox')
-        assert drop.states('self') == ['refused', 'sent']
+        assert drop.states('self') == ['refused', 'delivered']
         assert [octets for octets, _ in drop.take('self')] == [ORDER]
         if form.full:  # Nodes read each other's notes only twice a minute.
             wait_for(lambda: 'self/failed' in str(Api(third).get('/v1/attention')), 'it needs attention', 60)

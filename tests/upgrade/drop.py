@@ -82,7 +82,8 @@ def send(mta, drop):
     drop.once()
     mta.ctl('mailbox', 'confirm', 'bob', entry_at_bob(drop, mta, 'read'))
     mta.ctl('mailbox', 'delete', 'bob', entry_at_bob(drop, mta, 'not-read'))
-    wait_for(lambda: all(name == state for name, state in states(drop.once())), 'each file has its state')
+    wait_for(lambda: all(name == state.replace('pending', 'sent') for name, state in states(drop.once())),
+             'each file has its state')
 
 
 def receive(mta, drop):

@@ -32,7 +32,7 @@ def new_drop(mta):
 
 def exchange(drop):
     """Sends the files in "out", and returns the contents that arrive."""
-    wait_for(lambda: not {'waiting', 'sent'} & set(drop.once().states('self')), 'the reports')
+    wait_for(lambda: not {'waiting', 'pending', 'sent'} & set(drop.once().states('self')), 'the reports')
     return [octets for octets, _ in drop.take('self')]
 
 
@@ -88,7 +88,7 @@ def send_to_carl(mta, drop):
     assert report_on_file(mta, drop, 'bounced', results.UNKNOWN_NAME)['resend-safe']
     assert 'resend-safe' not in report_on_file(mta, drop, 'expired', results.EXPIRED)
     report(mta, 'forgotten', results.UNKNOWN_NAME)
-    wait_for(lambda: list(drop.once().folders.glob('carl/bounces/*')), 'the bounce is saved')
+    wait_for(lambda: list(drop.once().folders.glob('carl/failed/*.notice')), 'the bounce is saved')
 
 
 def csv_columns(drop):

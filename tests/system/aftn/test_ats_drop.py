@@ -80,10 +80,10 @@ def test_both_ways_with_results_and_receipts(station):
     drop.put('fdp', 'some', b'\1' + file('\2a; b', to=f'{US} IUTANONE QQQQQQQQ', end='\v\3'))
     assert results(drop, 'some', 'member-failed') == {
         US: 'delivered', 'IUTANONE': 'not-delivered', 'QQQQQQQQ': 'not-delivered'}
-    assert arrived(drop) == ['a; b'] and drop.names('fdp/warnings') and not drop.names('fdp/failed')
+    assert arrived(drop) == ['a; b'] and drop.names('fdp/failed')[0].endswith('.notice.json')
     drop.put('fdp', 'none', file('A; B', to='QQQQQQQQ IUTANONE'))
     results(drop, 'none', 'not-delivered')
-    assert drop.names('fdp/failed') == ['none']
+    assert [name.split('.')[0] for name in drop.names('fdp/failed')] == ['none', 'some']
 
     drop.put('fdp', 'help', file('Mayday;', 'SS', 'BAAAFTAA BCAAFTAA'))
     results(drop, 'help', 'delivered')
@@ -264,7 +264,7 @@ def test_order_across_faults(station, fault):
             drop.put('fdp', f'{step}-{n}', file(text, to=f'BAAAFTAA {US}'))
         struck = strike(drop, fault, step)
         assert arrived(drop) + arrived(drop.once()) == x.centre.texts(2) == texts
-        assert drop.states('fdp', f'{step}-?') == ['sent'] * 2
+        assert [state in ('pending', 'sent') for state in drop.states('fdp', f'{step}-?')] == [True] * 2
         if not struck:
             break
     assert step > 50

@@ -131,10 +131,10 @@ def test_a_failed_member_is_named_and_the_file_does_not_come_back(mta, report):
     drop = Drop(mta, 'ann', {'all': {'addresses': [mta.place.user('all')], 'report': report}})
     drop.put('all', 'order.edi')
     wait_for(lambda: drop.once().states('all') == ['member-failed'], 'the report')
-    [warning] = drop.folders.glob('all/warnings/*')
+    [warning] = drop.folders.glob('all/failed/*')
     [member] = json.loads(warning.read_text())['not-delivered-to']
-    assert 'S=nobody' in member and not drop.names('all/failed') and len(mta.messages('bob')) == 1
-    assert 'all/warnings' in problems(mta)['folders']
+    assert 'S=nobody' in member and warning.name.endswith('.notice.json') and len(mta.messages('bob')) == 1
+    assert 'all/failed' in problems(mta)['folders']
     warning.unlink()
     drop.once()
     assert not problems(mta)
@@ -170,7 +170,7 @@ def test_a_large_file_lets_other_partners_go_first(mta):
                              'b': mta.place.user('ann')})
     for partner, name, size in ('b', 'small', 2), ('a', 'large', 4 << 20), ('a', 'later', 2):
         drop.put(partner, name, b'x' * size)
-    # If its report arrives quickly, the first event of a file is "delivered" instead of "sent".
+    # If its report arrives quickly, the first event of a file is "delivered" instead of "pending".
     files = [event['fields']['file'] for event in drop.once().events(20802)]
     assert list(dict.fromkeys(files)) == ['small', 'large', 'later']
     mta.send(mta.place.user('bob'), [mta.place.user('bob')])
@@ -209,7 +209,7 @@ def test_non_receipt(mta):
     drop.once()
     mta.ctl('mailbox', 'delete', 'bob', mta.messages('bob')[0]['id'])
     wait_for(lambda: drop.once().states('bob') == ['not-read'], 'the notification')
-    assert len(drop.names('bob/warnings')) == 1 and 'bob/warnings' in problems(mta)['folders']
+    assert len(drop.names('bob/failed')) == 1 and 'bob/failed' in problems(mta)['folders']
 
 
 def test_only_whole_plain_files_are_taken(mta, drop):
@@ -254,8 +254,8 @@ def test_all_that_arrives_becomes_files(mta, drop):
                    (b'\xa0\x05junk', 1, 1, True), (many, 1, 1, True), (ipm(ia5(b'no IPM')), 1, 1, True)]
     assert 'unknown/in' in problems(mta)['folders']
     [stranger] = drop.take('unknown')
-    assert stranger[0] == b'who?' and drop.names('unknown/bounces')
-    shutil.rmtree(drop.folders / 'unknown/bounces')
+    assert stranger[0] == b'who?' and drop.names('unknown/failed')
+    shutil.rmtree(drop.folders / 'unknown/failed')
     drop.once()
     assert not problems(mta) and not mta.entries('ann')
 

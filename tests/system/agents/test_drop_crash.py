@@ -63,10 +63,11 @@ def test_every_step(world, fault, recipient, end):
 @pytest.mark.parametrize('recipient, end', [('ann', 'read'), ('nobody', 'not-delivered')])
 def test_every_step_over_p7(office, fault, recipient, end):
     """As above. A file or receipt that is cut off in its last block cannot be repeated, which is said."""
-    def take(folder):
-        for path in drop.folders.glob(f'p/{folder}/*'):
-            yield path.read_bytes()
-            path.unlink()
+    def take(notices=False):
+        for path in drop.folders.glob('p/failed/*'):
+            if ('.notice' in path.name) == notices:
+                yield path.read_bytes()
+                path.unlink()
 
     def is_settled():
         return (drop.let_an_hour_pass().run('--once', LD_PRELOAD=FAULTY)[0] == 0
@@ -82,11 +83,11 @@ def test_every_step_over_p7(office, fault, recipient, end):
             is_struck = drop.run('--once', LD_PRELOAD=FAULTY) and wire.has_cut if fault == 'cut' \
                 else strike(drop, fault, step)
             wire.cut_at(None)
-            got = [data for data, _ in drop.take('p')] + [*take('failed')]
+            got = [data for data, _ in drop.take('p')] + [*take()]
             wait_for(is_settled, f'step {step}')
-            assert got + [data for data, _ in drop.take('p')] + [*take('failed')] == [octets], step
-            [state], warnings = drop.states('p', name), [*take('warnings')]
-            assert state in (end, 'uncertain') or (state == 'delivered' and warnings), step
+            assert got + [data for data, _ in drop.take('p')] + [*take()] == [octets], step
+            [state], notices = drop.states('p', name), [*take(notices=True)]
+            assert state in (end, 'uncertain') or (state == 'delivered' and notices), step
             doubts += [state] * (state != end)
             for folder in 'p/in', 'p/out', 'unknown/in', '.work/taken', '.work/due', '.work/arrived':
                 assert not drop.names(folder), (step, folder)
@@ -153,7 +154,8 @@ def test_every_step_of_a_withdrawal(world):
     assert step > 5 and not mta.messages('bob')
 
 
-@pytest.mark.parametrize('report, hours, end', [('non-delivery', 22, 'sent'), ('delivery', 25, 'delivered'),
+@pytest.mark.parametrize('report, hours, end', [('non-delivery', 22, 'delivered'),
+                                                ('delivery', 25, 'delivered'),
                                                 ('non-delivery', 25, 'uncertain')])
 def test_the_answer_to_a_submission_was_lost_long_ago(world, report, hours, end):
     mta = world.single()
@@ -198,15 +200,17 @@ def test_a_program_has_opened_the_file_while_it_was_being_taken(world):
 
 @pytest.mark.parametrize('end', ['delivered', 'sent'])
 def test_what_an_unseen_writer_adds_to_a_sent_file_is_not_deleted(world, end):
-    mta = world.single()
+    mta, there = world.pair()
     report = 'delivery' if end == 'delivered' else 'non-delivery'
-    drop = Drop(mta, 'ann', {'p': {'addresses': [mta.place.user('bob')], 'report': report}})
+    there = mta if end == 'delivered' else there
+    drop = Drop(mta, 'ann', {'p': {'addresses': [there.place.user('bob')], 'report': report}})
     drop.put('p', 'order.edi')
     drop.run('--once', LD_PRELOAD=FAULTY, KILL_ON='"report"')
     [taken] = drop.folders.glob('.work/taken/*')
     taken.write_bytes(ORDER + b'more')
     os.utime(drop.folders / '.work/followed' / taken.name, (1, 1))
-    assert drop.once().names('p/failed') == ['order.edi'] and len(mta.messages('bob')) == 1
+    mta.wait_idle()
+    assert drop.once().names('p/failed') == ['order.edi'] and len(there.wait_messages('bob', 1)) == 1
     [status] = drop.statuses('p')
     assert (status['state'], status['size']) == (end, len(ORDER)) and 'was modified' in status['problem']
 

@@ -82,7 +82,7 @@ def test_deleted_records_are_reported_while_the_mailbox_is_still_reserved(mta):
 
 def test_each_fault_is_notified_and_resolved_beside_an_acknowledged_one(mta):
     drop = Drop(mta, 'ann', {'a': mta.place.user('bob'), 'b': mta.place.user('cy')}).once()
-    causes = {'a/failed': 'files-failed', 'b/failed': 'files-failed', 'a/warnings': 'files-to-review',
+    causes = {'a/failed': 'files-failed', 'b/failed': 'files-failed', 'a/restored-in': 'files-to-review',
               'a/in': 'files-uncollected', 'former/in': 'former-partner', 'former/out': 'former-partner'}
 
     def notified(state):
@@ -154,10 +154,10 @@ def test_many_partners_hide_no_kind_of_fault(mta):
     rest = 'folders:files-failed:other folders'
     for name in names[1:]:
         plant(drop, f'{name}/failed/order')
-    plant(drop, 'p199/warnings/order')
+    plant(drop, 'p199/restored-in/order')
     with drop:
         before = wait_for(lambda: alerts(mta), 'the first round')
-        assert len(before) == 12 and 'folders:files-to-review:p199/warnings' in before
+        assert len(before) == 12 and 'folders:files-to-review:p199/restored-in' in before
         assert ': 189,' in before[rest]['text']
         acknowledge(mta, rest)
         plant(drop, 'p000/failed/order')

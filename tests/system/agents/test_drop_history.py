@@ -44,7 +44,7 @@ def passed(drop, **files):
     """Sends the files, and returns the contents that arrive."""
     for name, octets in files.items():
         drop.put('p', name, octets)
-    wait_for(lambda: 'sent' not in drop.once().states('p'), 'the reports')
+    wait_for(lambda: not {'pending', 'sent'} & set(drop.once().states('p')), 'the reports')
     return [octets for octets, _ in drop.take('p')]
 
 
@@ -266,8 +266,6 @@ def test_a_failed_file_or_a_copy_for_another_partner_is_no_repetition(mta):
     drop = Drop(mta, 'ann', {'a': mta.place.user('bob'), 'p': mta.place.user('nobody')})
     drop.put('a', 'order', edifact(1))
     passed(drop, order=edifact(1))
-    status, said = drop.run('resend', '--partner', 'p')
-    assert status == 1 and 'move p/failed/order' in said
     (drop.folders / 'p/failed/order').rename(drop.folders / 'p/out/order')
     passed(drop)
     assert drop.states('p') == ['not-delivered'] * 2
@@ -294,10 +292,9 @@ def test_a_copy_of_a_withdrawn_order_is_no_repetition(mta, drop):
 def test_a_bounced_order_may_be_written_again(mta):
     drop = Drop(mta, 'ann', {'p': mta.place.user('nobody')})
     passed(drop, a=edifact(1))
-    status, said = drop.run('find', '--state', 'failed')
-    assert status == 3 and 'find --state not-delivered' in said and not drop.find('--state', 'failed')
+    assert [row['state'] for row in drop.find('--state', 'failed')] == ['not-delivered']
     (drop.folders / 'p/failed/a').unlink()
-    assert 'not-delivered' not in drop.run('find', '--state', 'failed')[1]
+    assert not drop.find('--state', 'failed')
     passed(drop, b=edifact(1))
     assert drop.states('p') == ['not-delivered'] * 2
 
@@ -313,7 +310,7 @@ def test_a_held_copy_leaves_when_the_original_bounces(office):
         [item] = wait_for(office.mta.queue, 'the original is queued')
         office.mta.ctl('queue', 'return', item['item'])
         drop.wait_event(HELD, 3)
-    assert drop.states('p') == ['not-delivered', 'sent'] and drop.names('p/out') == ['c']
+    assert drop.states('p') == ['not-delivered', 'pending'] and drop.names('p/out') == ['c']
 
 
 def test_a_copy_of_an_uncertain_order_is_held(mta, drop):

@@ -69,7 +69,7 @@ def running(drop):
 
 
 def is_sent(drop, name, partner='p'):
-    return drop.states(partner, name) in (['sent'], ['delivered'])
+    return drop.states(partner, name) in (['pending'], ['sent'], ['delivered'])
 
 
 def fill_store(mta, is_full=True):

@@ -184,8 +184,8 @@ def test_a_receipt_whose_answer_is_lost_is_told_and_not_repeated(office, wire):
     wire.cuts = follows_the_receipt
     assert bob.run('--once')[0] == 1
     wire.cut_at(None)
-    assert says(bob.once(), 1, 'p/warnings') and len(bob.take('p')) == len(office.mta.entries('ann')) == 1
-    assert json.loads(next(bob.folders.glob('p/warnings/*')).read_text())['files']
+    assert says(bob.once(), 1, 'p/failed') and len(bob.take('p')) == len(office.mta.entries('ann')) == 1
+    assert json.loads(next(bob.folders.glob('p/failed/*')).read_text())['files']
 
 
 def test_tls(office):
@@ -398,7 +398,7 @@ def test_a_report_counts_without_its_returned_content(scripted):
     store.show()
     store.release()
     assert drop.wait_end() == 0
-    [description] = drop.folders.glob('*/bounces/*.json')
+    [description] = drop.folders.glob('*/failed/*.notice.json')
     assert json.loads(description.read_text())['results']
 
 

@@ -222,10 +222,10 @@ def test_notifications_change_the_status(partner, drop):
     drop.once()
     status = notify('a', 0xa2, *onward)
     assert status['state'] == 'not-read' and 'S=agent' in status['edi']['forwarded-to']
-    assert notify('a', 0xa0)['state'] == 'read' and not list(drop.folders.glob('p/warnings/*'))
+    assert notify('a', 0xa0)['state'] == 'read' and not list(drop.folders.glob('p/failed/*.notice.json'))
     notify('b', 0xa1, tlv(0xa1, edim.reason(1, 1)), tlv(0x82, b'segment 3'))
     status = notify('b', 0xa2, *onward)  # It was overtaken on its way.
-    assert status['state'] == 'not-read' and 'syntax error' in status['reason'] and drop.names('p/warnings')
+    assert status['state'] == 'not-read' and 'syntax error' in status['reason'] and drop.names('p/failed')
     assert status['edi']['supplementary'] == 'segment 3' and not drop.names('unknown/in')
 
 
@@ -280,7 +280,7 @@ def test_one_notification_wherever_it_is_killed(partner, drop):
         partner.send(edim.message(partner.heading(local=str(step)), BODY))
         struck = strike(drop, 'KILL_AT', step)
         assert [octets for octets, _ in drop.once(LD_PRELOAD=FAULTY).take('p')] == [ORDER], step
-        answers, doubts = partner.answers(), list(drop.folders.glob('p/warnings/*'))
+        answers, doubts = partner.answers(), list(drop.folders.glob('p/failed/*.notice.json'))
         assert answers == [0xa0] or (not answers and doubts and isinstance(drop, RemoteDrop)), step
         for path in doubts:
             path.unlink()

@@ -142,7 +142,7 @@ def check_order(site, reference, reports, expected):
     assert site.tracked(state['mts-id'])['outcome'] == expected.tracking
     is_partial = expected.state == 'member-failed'
     assert tracked.get('member-failed', False) == is_partial
-    assert not is_partial or list(drop.folders.glob(f'p/warnings/{reference}.*'))
+    assert not is_partial or list(drop.folders.glob(f'p/failed/{reference}.*.notice.json'))
     assert ('failed-file' in state) == (expected.folder == 'failed')
     copies = [path for folder in ('p/sent', 'p/failed', '.work/taken')
               for path in drop.folders.glob(f'{folder}/*') if path.read_bytes() == edifact(reference)]
@@ -219,8 +219,8 @@ def test_receipts_show_that_a_failure_was_a_members(site):
     receipt = tlv(0xa1, tlv(0x6b, printable(status['id'])), tlv(0xa0, tlv(0xa1, apdu.utc(tag=0x80))))
     for member in 'dino', 'tina':
         site.partner.send([site.mta.place.user('bob')], content=receipt, sender=member)
-        assert drop.once().states('p') == ['member-failed'] and not drop.names('p/failed')
-    assert drop.names('p/warnings')
+        assert drop.once().states('p') == ['member-failed']
+        assert drop.names('p/failed') == [f'1.{status["id"]}.notice.json']
 
 
 def alerts(mta):
@@ -233,10 +233,10 @@ def test_a_bounce_without_a_record_raises_an_alert(site):
     for folder in 'followed', 'submitted', 'taken':
         shutil.rmtree(drop.folders / '.work' / folder)
     site.partner.transfer(site.report(order, Report(UNKNOWN)))
-    [text] = drop.once().folders.glob('p/bounces/*.txt')
+    [text] = drop.once().folders.glob('p/failed/*.txt.notice')
     assert 'S=team' in text.read_text() and drop.statuses('p')[0]['mts-id'] in text.read_text()
     [alert] = alerts(site.mta)
-    assert 'bounces' in alert and not drop.names('unknown/in') and not drop.find('--direction', 'in')
+    assert 'p/failed' in alert and not drop.names('unknown/in') and not drop.find('--direction', 'in')
     shutil.rmtree(text.parent)
     drop.once()
     assert not alerts(site.mta)
@@ -251,7 +251,7 @@ def test_an_order_that_a_postmaster_returns_is_not_inbound_mail(site):
     site.partner.send([bob], content=enclosing(ipm()), sender='postmaster')
     site.partner.send([bob], content=enclosing(order.content), sender='team')
     drop.once()
-    assert edifact(1) in [path.read_bytes() for path in drop.folders.glob('p/bounces/*')]
+    assert edifact(1) in [path.read_bytes() for path in drop.folders.glob('p/failed/*.notice')]
     assert [octets for octets, _ in drop.take('p')] == [edifact(1)], 'a partner may quote our order'
     assert [octets == edifact(1) for octets, _ in drop.take('unknown')] == [False]
 

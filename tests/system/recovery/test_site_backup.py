@@ -42,7 +42,7 @@ def test_side_programs_list_what_the_mta_has_lost_and_repeat_nothing(crossing, t
     [reply] = x.post(letter('lost'), ['bob'])
     mta.ctl('connector', 'pause', connector)
     drop.put('bob', 'order')
-    assert drop.once().states('bob') == ['sent']
+    assert drop.once().states('bob') == ['pending']
 
     assert f'process {x.gateway.process.pid}' in backup(mta, 'restore', file, status=1)
     x.gateway.stop()

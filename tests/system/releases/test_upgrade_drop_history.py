@@ -87,7 +87,7 @@ def test_an_uncertain_file_is_sent_when_it_is_moved_back_but_a_copy_is_held(drop
     assert drop.once().names('quiet/out') == ['copy']
     (drop.folders / 'quiet/failed/uncertain').rename(drop.folders / 'quiet/out/uncertain')
     assert drop.once().names('quiet/out') == ['copy']
-    assert drop.states('quiet') == ['uncertain', 'sent']
+    assert drop.states('quiet') == ['uncertain', 'delivered']
 
 
 def test_a_withdrawn_file_is_sent_when_it_is_moved_back(drop):
@@ -111,13 +111,13 @@ def test_a_new_upload_is_sent_only_if_the_failure_proves_that_nothing_arrived(dr
         shutil.copy2(drop.folders / 'carl/failed' / name, drop.folders / 'carl/out')
         (drop.folders / 'carl/failed' / name).unlink()
     assert drop.once().names('carl/out') == ['expired']
-    assert drop.states('carl', 'bounced') == ['not-delivered', 'sent']
+    assert drop.states('carl', 'bounced') == ['not-delivered', 'pending']
 
 
 @with_files_for_carl
 def test_an_expired_file_is_sent_when_it_is_moved_back(drop):
     (drop.folders / 'carl/failed/expired').rename(drop.folders / 'carl/out/expired')
-    assert drop.once().states('carl', 'expired') == ['not-delivered', 'sent']
+    assert drop.once().states('carl', 'expired') == ['not-delivered', 'pending']
 
 
 @with_files_for_carl

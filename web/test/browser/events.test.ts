@@ -64,7 +64,7 @@ async function exported(operator: Operator): Promise<string> {
 
 test('the CSV of tracking has the subject only for those who may read contents', async (world) => {
   const otto = await findYesterdays(world);
-  assert.match(await exported(otto), /security-label"?,"?subject"?\r\n.*,"?Invoice"?\r\n/);
+  assert.match(await exported(otto), /security-label"?,"?subject"?,"?step"?\r\n.*,"?Invoice"?,/);
   const vera = await world.signIn((await offices()).admin, 'vera', '/track');
   const restricted = await exported(vera);
   assert.match(restricted, /carl/);

@@ -41,7 +41,7 @@ struct query {
 bool query_has_criteria(const struct query *query);
 /* These print their own errors, and return the exit status. */
 int query_run(struct drop *d, struct query *query);
-int resend_matches(struct drop *d, const struct matches *matches);
+int resend_matches(struct drop *d, const struct criteria *criteria, const struct matches *matches);
 int withdraw_matches(struct drop *d, const struct matches *matches);
 /* Prints "PARTNER: FILE (ID) TEXT". */
 void print_outcome(FILE *to, const struct match *match, const char *text);

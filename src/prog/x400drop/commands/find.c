@@ -15,7 +15,7 @@
 
 #define STATES                                                                                     \
     STATE_IN_OUT "|" STATE_IN_FAILED                                                               \
-                 "|waiting|refused|uncertain|sent|delivered|not-delivered|not-read|read|"          \
+                 "|waiting|refused|uncertain|pending|sent|delivered|not-delivered|not-read|read|"  \
                  "member-failed|received|" PREVIOUSLY_FETCHED
 
 const char program_name[] = "x400drop";
@@ -258,20 +258,6 @@ static void mention_gaps(struct drop *d, const struct criteria *criteria)
     json_decref(gaps);
 }
 
-/* The state "failed" is easily mistaken for the folder. */
-static void mention_other_failed_files(const struct query *query, const struct matches *matches)
-{
-    if (!slice_eq(slice_str(query->criteria.wanted[COLUMN_STATE]), SLICE_LIT(STATE_IN_FAILED)))
-        return;
-    for (enum submission_state state = 0; state <= SUBMISSION_MEMBER_FAILED; state++) {
-        if (matches->states_in_failed & 1u << state)
-            complain(EXIT_SUCCESS,
-                     "the folder 'failed' has files in another state; to list them, run "
-                     "x400drop find --state %s",
-                     submission_state_name(state));
-    }
-}
-
 /* Each partner has its own control references and file names, so criteria that were meant for one
  * partner can also select another partner's files. Returns false after printing the error. */
 static bool check_partner_is_clear(const struct query *query, const struct matches *matches)
@@ -311,7 +297,7 @@ static int act_on(struct drop *d, const struct query *query, const struct matche
     /* The command will fail if the search was incomplete, and a script may then repeat it. */
     if (matches->is_incomplete || !confirm_resending(query, matches))
         return complain(EXIT_FAILURE, "nothing was sent");
-    return resend_matches(d, matches);
+    return resend_matches(d, &query->criteria, matches);
 }
 
 int query_run(struct drop *d, struct query *query)
@@ -327,7 +313,6 @@ int query_run(struct drop *d, struct query *query)
         status = act_on(d, query, &matches);
     if (status == EXIT_NO_MATCH)
         mention_gaps(d, &query->criteria);
-    mention_other_failed_files(query, &matches);
     free(matches.items);
     if (fflush(stdout) || ferror(stdout))
         return complain(EXIT_FAILURE, "cannot write the output");

@@ -157,10 +157,11 @@ struct drop {
     } unanswered;
 
     bool has_upgraded_attempts; /* see records/attempts.h */
-    json_t *awaited_reports;    /* the time of each recent submission without a report, by its id */
-    bool has_more;              /* The round has made progress, so the next one follows at once. */
-    bool has_pending_files;     /* A file may still be changing, or the round ran out of time. */
-    int64_t cancel_ms;          /* After SIGTERM: when requests are cancelled. Otherwise 0. */
+    json_t *pending; /* by id: when to ask about a file in x400d's queue; see records/pending.c */
+    json_t *awaited_reports; /* the time of each recent submission without a report, by its id */
+    bool has_more;           /* The round has made progress, so the next one follows at once. */
+    bool has_pending_files;  /* A file may still be changing, or the round ran out of time. */
+    int64_t cancel_ms;       /* After SIGTERM: when requests are cancelled. Otherwise 0. */
     bool has_warned_of_unseen_writers;
 };
 

@@ -23,11 +23,19 @@
 #define ACCEPTED  WORK "/accepted"  /* a marker file; see outgoing/outgoing.c */
 
 /* These folders of a partner are created when they are first needed. */
-#define BOUNCES            "bounces"
-#define WARNINGS           "warnings"
 #define PREVIOUSLY_FETCHED "previously-fetched"
 #define SENT               "sent"
 #define RECEIVED           "received"
+
+/* A notice is a file in "failed" that describes a failure. It is never sent, even if a user moves
+ * the whole folder to "out". */
+#define NOTICE      ".notice"
+#define JSON_NOTICE NOTICE ".json"
+
+static inline bool name_is_notice(const char *name)
+{
+    return name_ends_in(name, NOTICE) || name_ends_in(name, JSON_NOTICE);
+}
 
 enum { JSON_MAX = 16 * MIB };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Recognises bounces that cannot be applied to a submission. They go to the partner's folder
- * BOUNCES, which raises an alert, so that an application never takes them for inbound mail:
+/* Recognises bounces that cannot be applied to a submission. They become notices in the partner's
+ * folder "failed", so that an application never takes them for inbound mail:
  *
  * - a non-delivery report on a message without a record, for example after a restore;
  * - an ordinary message from a postmaster or gateway that encloses a file that we have sent. */

@@ -72,11 +72,13 @@ int in_name_choose(struct drop *d, const struct partner *partner, const struct a
     else if (used & 1u << FIELD_COUNTER)
         error = next_counter(d, &values[FIELD_COUNTER]);
     name_pattern_fill(pattern, values, name);
-    if (name_ends_in(name->text, ".json") || name_ends_in(name->text, marker))
+    if (part.is_notice)
+        *name = path_of("%s" NOTICE, name->text);
+    else if (name_ends_in(name->text, ".json") || name_ends_in(name->text, marker))
         *name = path_of("%s.data", name->text);
     if (!error)
         error = file_check_absent(d->context, path_of(UNPACKING "/%s", name->text));
-    if (!error && marker)
+    if (!error && marker && !part.is_notice)
         error = file_save(d->context, path_of(UNPACKING "/%s" MARKER, name->text),
                           &(struct ipm_source){.len = 0});
     return error;

@@ -10,6 +10,7 @@ struct named_part {
     const char *name; /* the file name that the sender specified */
     const struct ipm_source *octets;
     bool is_placeholder; /* The message has no body parts, or cannot be split into them. */
+    bool is_notice;
 };
 
 /* Chooses a name that is free in UNPACKING, and prepares the file's marker there. */

@@ -213,7 +213,7 @@ static int publish_file(struct drop *d, const char *key, const json_t *manifest,
     int error = X4_OK;
 
     if (x4_json_flag(manifest, "bounce"))
-        review_folder = BOUNCES;
+        review_folder = "failed";
     else if (x4_json_flag(manifest, PREVIOUSLY_FETCHED))
         review_folder = PREVIOUSLY_FETCHED;
     else if (may_have_been_seen(d, key, manifest))

@@ -135,7 +135,7 @@ static int mark_in_doubt(struct client *client, void *notification)
 static int warn_not_notified(struct drop *d, struct notification *n, const json_t *manifest)
 {
     const char *partner = x4_json_text_or(manifest, "partner", "");
-    const struct path folder = path_of("%s/" WARNINGS, partner);
+    const struct path folder = path_of("%s/failed", partner);
     const char *id = x4_json_text_or(n->record, "id", "");
     const struct failure_text reason = failure_text(&d->context->failure);
     json_t *warning = json_pack(
@@ -148,8 +148,8 @@ static int warn_not_notified(struct drop *d, struct notification *n, const json_
               EV_STR("mts-id", x4_json_text(manifest, "mts-id")), EV_STR("detail", reason.text));
     error = folder_make(d->context, folder, 0770);
     if (!error)
-        error = file_save_json(d->context, path_of("%s/notification.%s.json", folder.text, id),
-                               warning);
+        error = file_save_json(d->context,
+                               path_of("%s/notification.%s" JSON_NOTICE, folder.text, id), warning);
     json_decref(warning);
     return error;
 }

@@ -338,7 +338,8 @@ static int write_piece(struct drop *d, const struct arrival *a, const struct pie
                        json_t *manifest)
 {
     const struct piece *piece = &all->items[i];
-    const struct named_part part = {i + 1, piece->name, &piece->octets, piece->is_placeholder};
+    const struct named_part part = {i + 1, piece->name, &piece->octets, piece->is_placeholder,
+                                    all->is_bounce};
     enum edi_verdict verdict = EDI_OTHER;
     struct path name;
     json_t *about;

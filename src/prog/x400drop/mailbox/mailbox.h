@@ -117,6 +117,9 @@ int fetch_append(struct client *client, struct fetch *f, struct slice octets);
 bool remote_can_try_fetch_and_delete(int64_t highest_entry);
 /* Tests whether the provider accepts fetch and delete operations, without touching any entry. */
 int remote_try_fetch_and_delete(struct client *client);
+/* Asks x400d's tracking for the DeliveryStatus of a message. *status is NULL if it has no records.
+ */
+int local_delivery_status(struct client *client, const char *local_id, json_t **status);
 /* Asks x400d to map an AFTN address. *address is NULL if the address tables do not have it. */
 int local_map_aftn_address(struct client *client, const char *aftn_address, json_t **address);
 /* Returns X4_ECONFIG if the partner's AFTN address cannot be mapped, so nothing can be sent. */

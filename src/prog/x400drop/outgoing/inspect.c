@@ -15,9 +15,10 @@ enum {
     COUNTED_PER_MS = 10, /* limits the time that is spent on recounting a large folder */
 };
 
-/* These folders of a partner are created on demand, and any file in them needs a review. */
-static const char *const review_folders[] = {WARNINGS, PREVIOUSLY_FETCHED, "restored-in",
-                                             "restored-out", NULL};
+/* These folders of a partner are created on demand, and any file in them needs a review. Release
+ * 0.8 may have left files in the first two. */
+static const char *const review_folders[] = {"warnings",    "bounces",      PREVIOUSLY_FETCHED,
+                                             "restored-in", "restored-out", NULL};
 
 /* Stops at the first file in unknown/in whose description says how to accept its sender. */
 static int fail_with_advice(struct drop *d, int folder, const char *name, void *budget)
@@ -122,7 +123,6 @@ static int check_if_without_partner(struct drop *d, int folder, const char *name
         return X4_OK;
     check_folder(d, FAULT_NO_PARTNER, name, "in");
     check_folder(d, FAULT_NO_PARTNER, name, "failed-distress");
-    check_folder(d, FAULT_NO_PARTNER, name, BOUNCES);
     for (const char *const *review = review_folders; *review; review++)
         check_folder(d, FAULT_NO_PARTNER, name, *review);
     return X4_OK;
@@ -183,7 +183,6 @@ void outgoing_inspect(struct drop *d, struct partner *partner)
         check_folder(d, FAULT_FAILED_FILES, partner->name, "failed");
     else
         check_folder(d, FAULT_UNKNOWN_SENDER, partner->name, "in");
-    check_folder(d, FAULT_BOUNCES_SAVED, partner->name, BOUNCES);
     for (const char *const *review = review_folders; *review; review++)
         check_folder(d, FAULT_REVIEW_FILES, partner->name, *review);
     check_old_files(d, partner);

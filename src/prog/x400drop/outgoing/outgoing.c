@@ -100,7 +100,7 @@ static int record_result(struct drop *d, json_t *submission, int result, bool wa
 
     assert(submission_state(submission) == SUBMISSION_WAITING);
     if (result == X4_OK)
-        submission_advance(submission, SUBMISSION_SENT, NULL);
+        submission_accept(d, submission);
     else if (result == X4_EINVAL || result == X4_EEXIST)
         submission_advance(submission, failed, failure_text(&cause).text);
     else if (may_be_caused_by_file(d, result, cause.common_cause) && count_deferral(d, submission))

@@ -96,6 +96,8 @@ static const char *name_hold_reason(const struct drop *d, const char *name)
         return "the name indicates a hidden or temporary file";
     if (name_ends_in(name, conf_str(&d->settings, "out-marker")))
         return "this marker file has no matching data file";
+    if (name_is_notice(name))
+        return "the file is a notice from the 'failed' folder; read it, and delete it";
     if (leftover_is_backup_or_shortcut(name))
         return "the name indicates a backup copy or a shortcut; to send the file, "
                "add " RESEND_SUFFIX " to its name";

@@ -49,7 +49,7 @@ static bool awaits_notification(struct drop *d, const json_t *submission)
     if (!conf_int(&d->settings, "notification-alarm") ||
         !x4_json_text_is(submission, "send-as", "x435"))
         return false;
-    if (state != SUBMISSION_SENT && state != SUBMISSION_DELIVERED)
+    if (!submission_is_under_way(submission) && state != SUBMISSION_DELIVERED)
         return false;
     return x4_json_flag(json_object_get(submission, "own"), "receipt") &&
            has_status_file(d, submission);

@@ -30,13 +30,18 @@ void submission_advance_at(json_t *submission, enum submission_state state, cons
                            int64_t ms);
 /* Sets the state of a record or an addressee's row, even if it is an earlier one. */
 void submission_set_state(json_t *submission, enum submission_state state, const char *reason);
-/* Adds the results of a report, which may be NULL, to the evidence in the record. Then derives the
- * state of each recipient from all the evidence. */
-int submission_weigh_report(struct drop *d, json_t *submission, const json_t *report);
+/* Sets *status to the DeliveryStatus from x400d, or to NULL if there is no tracking to ask. */
+int submission_ask_tracking(struct drop *d, const json_t *submission, json_t **status);
+/* Adds the results of a report to the record, and sets the state of each recipient: from the
+ * DeliveryStatus, or without one from all results. report and status may be NULL. */
+int submission_weigh(struct drop *d, json_t *submission, const json_t *report,
+                     const json_t *status);
+/* Starts or ends following the submission, according to its state. */
+void submission_note_pending(struct drop *d, const json_t *submission);
 /* Adds a row for an address that is no addressee of the ATS message, such as a list member's.
  * Returns NULL if there are too many. */
 json_t *submission_add_addressee(json_t *submission, const char *address);
 /* Whether the file's size has changed after it was sent. */
 bool submission_file_has_changed(struct drop *d, const json_t *submission);
-/* Copies the status file to the partner's "warnings", which raises an alert. */
-int submission_write_warning(struct drop *d, json_t *submission);
+/* Copies the status file to a notice in the partner's "failed", which raises an alert. */
+int submission_write_notice(struct drop *d, json_t *submission);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the results of all reports in the record of a submission, and derives its state from them
- * with mts_compute_outcomes().
+/* Lists the results of all reports in the record of a submission, and sets its state. x400d's
+ * tracking decides the state, because it also knows the queue, the local lists and transfers in
+ * doubt. With a provider, or if tracking has no records, the same functions are applied to the
+ * reports alone.
  *
  * The member own.results is an array. Each element is a ReportResult of the API, reduced to what is
  * needed here, plus "member" and "list" from the report's envelope. Only an ATS message has several
@@ -8,7 +10,8 @@
 #include "prog/x400drop/records/internal.h"
 
 #include "base/limits.h"
-#include "mts/recipient_outcome.h"
+#include "base/words.h"
+#include "mts/message_summary.h"
 #include "mts/report.h"
 
 enum { RECORDED_RECIPIENTS_MAX = 1000 };
@@ -25,6 +28,9 @@ struct weighing {
     json_t *submission, *results;
     json_t **rows; /* for each recipient; NULL for one that only a report names */
     struct mts_message_evidence evidence;
+    const json_t
+        *tracked; /* a RecipientStatus for each specified recipient; NULL without tracking */
+    bool has_new_report;
 };
 
 json_t *submission_add_addressee(json_t *submission, const char *address)
@@ -229,74 +235,142 @@ static void show_result(struct weighing *w, const struct mts_reported_result *re
     json_object_update_missing_new(row, json_pack("{s:{}}", key));
     json_object_set_new(json_object_get(row, key), report->address,
                         is_delivered ? time_json(ms) : json_string(member(result, "text")));
-    if (is_delivered)
+    if (is_delivered && w->has_new_report)
         note_time(row, SUBMISSION_DELIVERED, ms);
 }
 
-/* An address that belongs to no addressee is a member of a list. */
-static bool has_failed_member(const struct mts_recipient_outcome *r)
+/* What is shown for one recipient. */
+struct verdict {
+    enum mts_state state;
+    bool is_handover, is_resend_safe;
+    const json_t *tracked; /* the RecipientStatus, if it has decided */
+};
+
+static struct verdict verdict_of_reports(const struct mts_recipient_outcome *r,
+                                         enum mts_state state)
 {
-    if (r->role == MTS_ROLE_FOREIGN && mts_result_is_failure(r->result))
-        return r->report && r->report->is_about_member;
-    return r->has_failed_member;
+    /* An address that belongs to no addressee is a member of a list. */
+    if (r->role == MTS_ROLE_FOREIGN && state == MTS_STATE_NOT_DELIVERED && r->report &&
+        r->report->is_about_member)
+        state = MTS_STATE_MEMBER_FAILED;
+    return (struct verdict){state, r->result == MTS_RESULT_HANDED_OVER, r->is_resend_safe};
 }
 
-static void show_failure(json_t *row, const struct mts_recipient_outcome *r, const json_t *result)
+/* Tracking does not read notifications, and lacks the reports that a restore of x400d has lost. */
+static bool has_own_proof_of_arrival(const json_t *row, const struct mts_recipient_outcome *r)
 {
-    struct path reason = path_of("%s", member(result, "text"));
-
-    if (r->is_indirect)
-        reason = path_of("%s (reported for another address; if the recipient is a list, other "
-                         "members may have the file)",
-                         member(result, "text"));
-    submission_set_state(row, SUBMISSION_NOT_DELIVERED, reason.text);
-    note_time(row, SUBMISSION_NOT_DELIVERED, x4_json_int(result, "ms"));
-    for (size_t i = 0; i < FAILURE_DETAILS; i++)
-        json_object_set(row, failure_details[i].in_record,
-                        json_object_get(result, failure_details[i].in_result));
+    if (has_notified(row))
+        return true;
+    return submission_state(row) == SUBMISSION_DELIVERED && r->result == MTS_RESULT_DELIVERED &&
+           !r->has_failed_member;
 }
 
-static void show_outcome(const struct weighing *w, json_t *row,
-                         const struct mts_recipient_outcome *r)
+static struct verdict verdict_of(const struct weighing *w, size_t i, enum mts_state by_reports)
 {
-    if (r->result == MTS_RESULT_RELAYED)
-        return;
-    for (size_t i = 0; i < FAILURE_DETAILS; i++)
-        json_object_del(row, failure_details[i].in_record);
-    set_flag(row, "handover", r->result == MTS_RESULT_HANDED_OVER);
-    set_flag(row, "resend-safe", r->is_resend_safe);
-    if (has_failed_member(r)) {
+    const struct mts_recipient_outcome *r = &w->evidence.recipients[i];
+    const json_t *tracked = r->role == MTS_ROLE_SPECIFIED ? json_array_get(w->tracked, i) : NULL;
+    const int state = words_index(MTS_STATE_NAMES, member(tracked, "status"));
+
+    if (state < 0 || (state != MTS_STATE_MEMBER_FAILED && has_own_proof_of_arrival(w->rows[i], r)))
+        return verdict_of_reports(r, by_reports);
+    return (struct verdict){(enum mts_state)state, x4_json_flag(tracked, "handover"),
+                            x4_json_flag(tracked, "resend-safe"), tracked};
+}
+
+/* Returns the stored result that has the recipient's failure, or that of one of its members. */
+static const json_t *failed_result_of(const struct weighing *w, size_t recipient)
+{
+    const struct mts_reported_result *reports = w->evidence.reports;
+    const struct mts_reported_result *deciding = w->evidence.recipients[recipient].report;
+
+    if (deciding && mts_result_is_failure(deciding->result))
+        return json_array_get(w->results, (size_t)(deciding - reports));
+    JSON_FOR_AT(i, result, w->results) {
+        if (reports[i].on_behalf == recipient && mts_result_is_failure(reports[i].result))
+            return result;
+    }
+    return NULL;
+}
+
+static void show_failure(const struct weighing *w, size_t i, const struct verdict *verdict)
+{
+    const struct mts_recipient_outcome *r = &w->evidence.recipients[i];
+    const json_t *result = failed_result_of(w, i);
+    const char *cause = x4_json_text_or(json_object_get(verdict->tracked, "cause"), "text",
+                                        "the message was removed from the queue without a report");
+    const bool may_be_list = r->is_indirect && mts_result_is_failure(r->result);
+    json_t *row = w->rows[i];
+
+    submission_set_state(row, SUBMISSION_NOT_DELIVERED,
+                         path_of("%s%s", x4_json_text_or(result, "text", cause),
+                                 may_be_list
+                                     ? " (reported for another address; if the recipient is "
+                                       "a list, other members may have the file)"
+                                     : "")
+                             .text);
+    note_time(row, SUBMISSION_NOT_DELIVERED,
+              result ? x4_json_int(result, "ms") : x4_json_int(verdict->tracked, "time-ms"));
+    for (size_t k = 0; k < FAILURE_DETAILS; k++)
+        json_object_set(row, failure_details[k].in_record,
+                        json_object_get(result, failure_details[k].in_result));
+}
+
+static void show_outcome(const struct weighing *w, size_t i, struct verdict verdict)
+{
+    json_t *row = w->rows[i];
+
+    for (size_t k = 0; k < FAILURE_DETAILS; k++)
+        json_object_del(row, failure_details[k].in_record);
+    set_flag(row, "handover", verdict.is_handover);
+    set_flag(row, "resend-safe", verdict.is_resend_safe);
+    switch (verdict.state) {
+    case MTS_STATE_PENDING:
+    case MTS_STATE_SENT:
+        submission_set_state(
+            row, verdict.state == MTS_STATE_SENT ? SUBMISSION_SENT : SUBMISSION_PENDING, NULL);
+        /* A local list reports its delivery before its members have the file. */
+        json_object_del(json_object_get(row, "times"), "delivered");
+        json_object_del(row, "delivered-to");
+        break;
+    case MTS_STATE_DELIVERED:
+        if (!shows_notification(row))
+            submission_set_state(row, SUBMISSION_DELIVERED, NULL);
+        note_time(row, SUBMISSION_DELIVERED, x4_json_int(verdict.tracked, "time-ms"));
+        break;
+    case MTS_STATE_MEMBER_FAILED:
         submission_set_state(row, SUBMISSION_MEMBER_FAILED,
                              "delivery failed for at least one member of the distribution list");
         note_time(row, SUBMISSION_MEMBER_FAILED, clock_wall_ms());
-    } else if (mts_result_is_failure(r->result)) {
-        show_failure(row, r, json_array_get(w->results, (size_t)(r->report - w->evidence.reports)));
-    } else if (!shows_notification(row)) {
-        submission_set_state(row, SUBMISSION_DELIVERED, NULL);
+        break;
+    case MTS_STATE_NOT_DELIVERED: show_failure(w, i, &verdict); break;
     }
 }
 
 static int weigh(struct weighing *w, struct arena *arena)
 {
+    struct mts_message_summary summary;
     int error = collect_evidence(w, arena);
 
     if (!error)
         error = mts_compute_outcomes(&w->evidence, arena);
+    if (!error)
+        error = mts_summarize(&w->evidence, NULL, 0, arena, &summary);
     if (error)
         return error;
     JSON_FOR_AT(i, result, w->results)
         show_result(w, &w->evidence.reports[i], result);
     for (size_t i = 0; i < w->evidence.recipient_count; i++) {
         if (w->rows[i])
-            show_outcome(w, w->rows[i], &w->evidence.recipients[i]);
+            show_outcome(w, i, verdict_of(w, i, summary.recipients[i].state));
     }
     return X4_OK;
 }
 
-int submission_weigh_report(struct drop *d, json_t *submission, const json_t *report)
+int submission_weigh(struct drop *d, json_t *submission, const json_t *report, const json_t *status)
 {
     json_t *own = json_object_get(submission, "own");
-    struct weighing w = {submission};
+    struct weighing w = {submission, .tracked = json_object_get(status, "recipients"),
+                         .has_new_report = report != NULL};
     struct arena arena;
     int error;
 
@@ -304,8 +378,9 @@ int submission_weigh_report(struct drop *d, json_t *submission, const json_t *re
         json_object_set_new(own, "results", old_results(submission));
     w.results = json_object_get(own, "results");
     /* Even if the answer to the submission was lost, a report shows that it was accepted. */
-    if (json_object_get(submission, "addressees") && submission_state(submission) < SUBMISSION_SENT)
-        submission_advance(submission, SUBMISSION_SENT, NULL);
+    if (json_object_get(submission, "addressees") &&
+        submission_state(submission) < SUBMISSION_PENDING)
+        submission_accept(d, submission);
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = w.results ? store_results(w.results, report) : X4_ENOMEM;
     if (!error)

@@ -30,12 +30,13 @@
 #include "ipm/open/open.h"
 #include "prog/x400drop/core/folders.h"
 
-/* submission_advance() changes a state only to a later one in this list. The states after "sent"
- * are derived from all reports and notifications together, because these arrive in any order. */
+/* submission_advance() changes a state only to a later one in this list. The states from "pending"
+ * on are derived from tracking, or from all reports together, and from notifications. */
 enum submission_state {
     SUBMISSION_WAITING,
     SUBMISSION_REFUSED,
     SUBMISSION_UNCERTAIN,
+    SUBMISSION_PENDING,
     SUBMISSION_SENT,
     SUBMISSION_DELIVERED,
     SUBMISSION_NOT_DELIVERED,
@@ -65,6 +66,12 @@ enum submission_state submission_state(const json_t *submission);
 const char *submission_state_name(enum submission_state state);
 /* Whether the state is one in which the file goes to "failed". */
 bool submission_has_failed(const json_t *submission);
+/* Whether the server has accepted the file, and nothing is known about its arrival. */
+bool submission_is_under_way(const json_t *submission);
+/* Notes in memory that the server has accepted the file. */
+void submission_accept(const struct drop *d, json_t *submission);
+/* The path of the notice about a submission whose file is not in "failed". */
+struct path submission_notice_path(const json_t *submission);
 /* Changes only the record in memory. reason may be NULL. */
 void submission_advance(json_t *submission, enum submission_state state, const char *reason);
 
@@ -84,6 +91,9 @@ int submission_settle(struct drop *d, json_t *submission);
 int submission_apply_report(struct drop *d, const json_t *entry, bool *is_ours);
 int submission_apply_notification(struct drop *d, const json_t *entry,
                                   const struct ipm_opened *content, bool *is_ours);
+
+/* Updates the submissions that have left the queue of x400d. */
+void submissions_follow_pending(struct drop *d);
 
 /* Notes that the file has just been submitted, and so brings the next poll forward if a delivery
  * report was requested. */

@@ -4,6 +4,7 @@
 #include "prog/x400drop/records/internal.h"
 
 #include "base/limits.h"
+#include "mts/identifier_text.h"
 #include "mts/report_match.h"
 #include "prog/x400drop/mailbox/mailbox.h"
 #include "ua/reading.h"
@@ -32,8 +33,6 @@ static json_t *notifying_addressee(json_t *submission, const char *address)
 
     if (!all)
         return submission;
-    if (submission_state(submission) < SUBMISSION_SENT)
-        submission_advance(submission, SUBMISSION_SENT, NULL);
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     row = match_addressee(all, address, &arena);
     arena_free(&arena);
@@ -89,6 +88,24 @@ bool submissions_await_recent_report(struct drop *d, int64_t limit_ms, int64_t *
     return *age_ms < limit_ms;
 }
 
+int submission_ask_tracking(struct drop *d, const json_t *submission, json_t **status)
+{
+    const struct slice id = mts_identifier_local_text(slice_str(member(submission, "mts-id")));
+
+    *status = NULL;
+    if (drop_has_provider(d) || id.len == 0)
+        return X4_OK;
+    return local_delivery_status(d->client, path_of("%.*s", SLICE_ARG(id)).text, status);
+}
+
+static int weigh_with_tracking(struct drop *d, json_t *submission, const json_t *report)
+{
+    json_auto_t *status = NULL;
+    const int error = submission_ask_tracking(d, submission, &status);
+
+    return error ? error : submission_weigh(d, submission, report, status);
+}
+
 int submission_apply_report(struct drop *d, const json_t *entry, bool *is_ours)
 {
     bool has_failure = false;
@@ -102,13 +119,13 @@ int submission_apply_report(struct drop *d, const json_t *entry, bool *is_ours)
         json_object_set(submission, "mts-id", json_object_get(entry, "subject-mts-id"));
     JSON_FOR(result, json_object_get(entry, "results"))
         has_failure |= !x4_json_flag(result, "delivered");
-    error = submission_weigh_report(d, submission, entry);
+    error = weigh_with_tracking(d, submission, entry);
     if (!error)
         error = submission_settle(d, submission);
     /* A delivery to another member takes the file out of "failed", which ends that alert. */
     has_failure |= submission_state(submission) == SUBMISSION_MEMBER_FAILED;
     if (!error && has_failure && !*member(submission, "failed-file"))
-        error = submission_write_warning(d, submission);
+        error = submission_write_notice(d, submission);
     json_decref(submission);
     return error;
 }
@@ -129,7 +146,7 @@ int submission_apply_notification(struct drop *d, const json_t *entry,
     const struct ipm_ipn *ipn = content->ipn;
     json_t *submission = NULL;
     json_t *addressee;
-    bool needs_warning;
+    bool needs_notice;
     int error = X4_OK;
 
     if (ipn->choice.which != IPM_NOTIFY_OTHER)
@@ -145,8 +162,8 @@ int submission_apply_notification(struct drop *d, const json_t *entry,
         return X4_OK;
     }
     /* A notification shows that an earlier failure was that of a list member. */
-    needs_warning = submission_state(submission) == SUBMISSION_NOT_DELIVERED ||
-                    (ipn->choice.which != IPM_NOTIFY_RECEIPT && !ipn->choice.non_receipt.reason);
+    needs_notice = submission_state(submission) == SUBMISSION_NOT_DELIVERED ||
+                   (ipn->choice.which != IPM_NOTIFY_RECEIPT && !ipn->choice.non_receipt.reason);
     json_object_set_new(submission, "edi", ua_edi_json(content->edi));
     addressee = notifying_addressee(submission, member(entry, "originator"));
     if (ipn->choice.which == IPM_NOTIFY_RECEIPT)
@@ -155,11 +172,11 @@ int submission_apply_notification(struct drop *d, const json_t *entry,
         submission_advance_at(addressee, SUBMISSION_NOT_READ, non_receipt_reason(content), ms);
     json_object_set(addressee, "notified-by", json_object_get(entry, "originator"));
     json_object_set(submission, "notified-by", json_object_get(entry, "originator"));
-    error = submission_weigh_report(d, submission, NULL);
+    error = weigh_with_tracking(d, submission, NULL);
     if (!error)
         error = submission_settle(d, submission);
-    if (!error && needs_warning)
-        error = submission_write_warning(d, submission);
+    if (!error && needs_notice)
+        error = submission_write_notice(d, submission);
     json_decref(submission);
     return error;
 }

@@ -4,7 +4,7 @@
 #include "prog/x400drop/records/internal.h"
 
 #include "base/hash.h"
-#include "mts/report_match.h"
+#include "mts/message_summary.h"
 #include "prog/x400drop/core/interchanges.h"
 #include "prog/x400drop/mailbox/mailbox.h"
 #include "prog/x400drop/records/attempts.h"
@@ -19,16 +19,18 @@ enum file_disposition { KEPT, RETURNED, RETIRED };
 static const struct {
     const char *name; /* also the key under "times" */
     enum file_disposition file;
+    enum mts_state outcome; /* only for a file that the server has accepted */
 } states[] = {
     [SUBMISSION_WAITING] = {"waiting", KEPT},
     [SUBMISSION_REFUSED] = {"refused", RETURNED},
     [SUBMISSION_UNCERTAIN] = {"uncertain", RETURNED},
-    [SUBMISSION_SENT] = {"sent", KEPT},
-    [SUBMISSION_DELIVERED] = {"delivered", RETIRED},
-    [SUBMISSION_NOT_DELIVERED] = {"not-delivered", RETURNED},
-    [SUBMISSION_NOT_READ] = {"not-read", RETIRED},
-    [SUBMISSION_READ] = {"read", RETIRED},
-    [SUBMISSION_MEMBER_FAILED] = {"member-failed", RETIRED},
+    [SUBMISSION_PENDING] = {"pending", KEPT, MTS_STATE_PENDING},
+    [SUBMISSION_SENT] = {"sent", KEPT, MTS_STATE_SENT},
+    [SUBMISSION_DELIVERED] = {"delivered", RETIRED, MTS_STATE_DELIVERED},
+    [SUBMISSION_NOT_DELIVERED] = {"not-delivered", RETURNED, MTS_STATE_NOT_DELIVERED},
+    [SUBMISSION_NOT_READ] = {"not-read", RETIRED, MTS_STATE_DELIVERED},
+    [SUBMISSION_READ] = {"read", RETIRED, MTS_STATE_DELIVERED},
+    [SUBMISSION_MEMBER_FAILED] = {"member-failed", RETIRED, MTS_STATE_MEMBER_FAILED},
 };
 
 const char *interchange_word(enum edi_verdict verdict)
@@ -96,6 +98,14 @@ static struct path failed_path(const json_t *submission, const char *name)
     return path_of("%s/failed/%s", member(submission, "partner"), name);
 }
 
+struct path submission_notice_path(const json_t *submission)
+{
+    return failed_path(submission,
+                       path_of("%s.%s" JSON_NOTICE, safe_name(member(submission, "file")).text,
+                               member(submission, "id"))
+                           .text);
+}
+
 struct path submission_give_up_path(const json_t *submission)
 {
     return path_of("%s/status/%s.give-up", member(submission, "partner"), member(submission, "id"));
@@ -154,6 +164,13 @@ bool submission_has_failed(const json_t *submission)
     return states[submission_state(submission)].file == RETURNED;
 }
 
+bool submission_is_under_way(const json_t *submission)
+{
+    const enum submission_state state = submission_state(submission);
+
+    return state == SUBMISSION_PENDING || state == SUBMISSION_SENT;
+}
+
 void submission_set_state(json_t *submission, enum submission_state state, const char *reason)
 {
     json_t *text = ua_text(slice_str(reason)); /* reason may be the text that it replaces. */
@@ -178,46 +195,55 @@ void submission_advance(json_t *submission, enum submission_state state, const c
     submission_advance_at(submission, state, reason, clock_wall_ms());
 }
 
+/* A provider is already the next MTA. In both cases, the time "sent" is that of the acceptance. */
+void submission_accept(const struct drop *d, json_t *submission)
+{
+    json_object_set_new(json_object_get(submission, "times"), "sent", time_json(clock_wall_ms()));
+    submission_set_state(submission, drop_has_provider(d) ? SUBMISSION_SENT : SUBMISSION_PENDING,
+                         NULL);
+}
+
 /* ---- the addressees of an ATS message -------------------------------------------------------- */
 
-/* Derives the state of an ATS message from its addressees: it has the earliest of their states. The
- * file is returned only if no addressee has received it. */
-static void summarize_addressees(json_t *submission)
+static unsigned outcomes_of_addressees(const json_t *submission)
 {
-    json_t *all = json_object_get(submission, "addressees");
-    json_t *row;
-    enum submission_state state = SUBMISSION_READ;
-    const char *aftn_address;
+    unsigned outcomes = 0;
+
+    JSON_FOR_MEMBER(aftn_address, row, json_object_get(submission, "addressees"))
+        outcomes |= MTS_STATE_BIT(states[submission_state(row)].outcome);
+    return outcomes;
+}
+
+/* Derives the state of an ATS message from its addressees. If all have it, the least advanced one
+ * says whether it has been read. */
+static void summarize_addressees(const struct drop *d, json_t *submission)
+{
+    const json_t *all = json_object_get(submission, "addressees");
+    enum submission_state state = SUBMISSION_MEMBER_FAILED;
+    enum mts_state outcome;
     const char *reason = NULL;
-    size_t failed = 0;
-    bool has_failed_member = false;
-    bool has_partly_failed;
     bool has_handover = false;
     bool is_resend_safe = true;
 
-    json_object_foreach(all, aftn_address, row)
-    {
+    JSON_FOR_MEMBER(aftn_address, row, all) {
         if (submission_state(row) == SUBMISSION_WAITING)
-            submission_advance(row, SUBMISSION_SENT, NULL);
-        if (submission_state(row) < state)
-            state = submission_state(row);
-        if (submission_state(row) == SUBMISSION_NOT_DELIVERED)
-            failed++;
-        if (submission_state(row) == SUBMISSION_MEMBER_FAILED)
-            has_failed_member = true;
+            submission_accept(d, row);
         reason = x4_json_text_or(row, "reason", reason);
         has_handover |= x4_json_flag(row, "handover");
         is_resend_safe &= x4_json_flag(row, "resend-safe");
     }
-    has_partly_failed = failed > 0 && failed < json_object_size(all);
-    if (has_failed_member || has_partly_failed)
-        state = SUBMISSION_MEMBER_FAILED;
+    outcome = mts_state_of_all(outcomes_of_addressees(submission));
+    JSON_FOR_MEMBER(aftn_address, row, all) {
+        if (states[submission_state(row)].outcome == outcome && submission_state(row) < state)
+            state = submission_state(row);
+    }
     submission_set_state(submission, state, reason);
     set_flag(submission, "handover", has_handover);
     set_flag(submission, "resend-safe", is_resend_safe && state == SUBMISSION_NOT_DELIVERED);
-    json_object_update_missing_new(
-        json_object_get(submission, "times"),
-        json_pack("{s:o}", states[state].name, time_json(clock_wall_ms())));
+    if (state != SUBMISSION_PENDING)
+        json_object_update_missing_new(
+            json_object_get(submission, "times"),
+            json_pack("{s:o}", states[state].name, time_json(clock_wall_ms())));
 }
 
 /* ---- settling -------------------------------------------------------------------------------- */
@@ -251,6 +277,8 @@ static int return_file(struct drop *d, json_t *submission)
     error = submission_save(d->context, submission);
     if (!error && is_in_sent)
         error = history_forget_status(d, submission);
+    if (!error) /* The file itself now shows the failure. */
+        error = file_remove(d->context, submission_notice_path(submission));
     return error ? error : file_move(d->context, from, failed_path(submission, name.text));
 }
 
@@ -294,7 +322,7 @@ bool submission_file_has_changed(struct drop *d, const json_t *submission)
 {
     struct stat about;
 
-    return submission_state(submission) >= SUBMISSION_SENT &&
+    return submission_state(submission) >= SUBMISSION_PENDING &&
            file_stat(d->context, submission_path(submission, TAKEN), &about) == X4_OK &&
            about.st_size != x4_json_int(submission, "size");
 }
@@ -385,23 +413,30 @@ static void log_state(struct drop *d, const json_t *submission)
                   EV_STR("mts-id", member(submission, "mts-id")));
 }
 
-/* A failure needs attention even if no file is returned. The warning does not go into "failed",
- * because users move that whole folder back to "out". A failed distress message always gets a
- * warning. */
-int submission_write_warning(struct drop *d, json_t *submission)
+/* A failure needs attention even if no file is returned. That of a distress message is critical, so
+ * it has its own folder, and is noted there even if the file is returned. */
+int submission_write_notice(struct drop *d, json_t *submission)
 {
-    const char *folder = x4_json_flag(submission, "distress") ? "failed-distress" : WARNINGS;
-    const int error =
-        folder_make(d->context, path_of("%s/%s", member(submission, "partner"), folder), 0770);
+    int error;
 
-    return error ? error : write_status(d, submission, folder);
+    if (!x4_json_flag(submission, "distress"))
+        return submission_write_status(d, submission, submission_notice_path(submission),
+                                       SAVE_DURABLE);
+    error =
+        folder_make(d->context, path_of("%s/failed-distress", member(submission, "partner")), 0770);
+    return error ? error : write_status(d, submission, "failed-distress");
 }
 
-static bool ats_message_needs_warning(const json_t *submission)
+/* An addressee can fail while the others are still pending. */
+static bool ats_message_needs_notice(const json_t *submission)
 {
-    if (submission_state(submission) == SUBMISSION_MEMBER_FAILED)
-        return true;
-    return x4_json_flag(submission, "distress") && *member(submission, "failed-file");
+    const unsigned failures =
+        MTS_STATE_BIT(MTS_STATE_NOT_DELIVERED) | MTS_STATE_BIT(MTS_STATE_MEMBER_FAILED);
+
+    if (*member(submission, "failed-file"))
+        return x4_json_flag(submission, "distress");
+    return submission_state(submission) >= SUBMISSION_PENDING &&
+           !submission_has_failed(submission) && (outcomes_of_addressees(submission) & failures);
 }
 
 int submission_settle(struct drop *d, json_t *submission)
@@ -412,8 +447,9 @@ int submission_settle(struct drop *d, json_t *submission)
 
     if (state != SUBMISSION_WAITING && state != SUBMISSION_SENT)
         json_object_del(d->awaited_reports, member(submission, "id"));
-    if (has_addressees && state >= SUBMISSION_SENT)
-        summarize_addressees(submission);
+    if (has_addressees && state >= SUBMISSION_PENDING)
+        summarize_addressees(d, submission);
+    submission_note_pending(d, submission);
     error = submission_save(d->context, submission);
     if (!error) /* The partner and its folders may have been removed. */
         error = folders_make_for(d, member(submission, "partner"), true);
@@ -432,8 +468,8 @@ int submission_settle(struct drop *d, json_t *submission)
         history_keep_status(d, submission);
     if (!error)
         error = write_status(d, submission, "status");
-    if (!error && has_addressees && ats_message_needs_warning(submission))
-        error = submission_write_warning(d, submission);
+    if (!error && has_addressees && ats_message_needs_notice(submission))
+        error = submission_write_notice(d, submission);
     if (error || state == SUBMISSION_WAITING)
         return error;
     log_state(d, submission);

@@ -22,7 +22,6 @@ struct search {
     json_t *seen_ids;
     json_t *resent_ids;   /* the submissions of which a copy is waiting */
     json_t *failed_files; /* the paths in "failed" that belong to a record */
-    unsigned states_in_failed;
     size_t abridged;
     struct buf text; /* the current record */
     bool is_incomplete;
@@ -54,9 +53,22 @@ static void report_file(struct drop *d, struct search *s, const char *name, cons
 
 /* ---- matches --------------------------------------------------------------------------------- */
 
+static bool wants_failed_folder(const struct search *s)
+{
+    return slice_eq(slice_str(s->criteria->wanted[COLUMN_STATE]), SLICE_LIT(STATE_IN_FAILED));
+}
+
+bool match_is_in_failed(const struct match *match)
+{
+    return slice_has_prefix(slice_str(match->cell[COLUMN_LOCATION]),
+                            path_of("%s/failed/", match->cell[COLUMN_PARTNER]).text);
+}
+
 static bool is_wanted(const struct search *s, const struct match *match)
 {
     for (enum search_column column = 0; column < COLUMN_STANDARD; column++) {
+        if (column == COLUMN_STATE && wants_failed_folder(s) && match_is_in_failed(match))
+            continue;
         if (column != COLUMN_DOCUMENT && !criteria_accept(s->criteria, column, match->cell[column]))
             return false;
     }
@@ -118,6 +130,7 @@ static int add_matches(struct drop *d, struct search *s, const json_t *record, s
     match.size = x4_json_int(record, "size");
     match.checksum = text_of(record, "checksum");
     match.interchanges = json_array_size(interchanges);
+    match.is_withdrawn = x4_json_flag(record, "withdrawn");
     for (size_t i = 0; i < COLUMN_COUNT; i++) {
         if (!match.cell[i])
             match.cell[i] = text_of(record, search_column_names[i]);
@@ -226,15 +239,6 @@ static bool is_of_other_partner(struct drop *d, const struct search *s, const ch
            partner_named(d, partner.text)->address_count;
 }
 
-static bool is_in_selected_failed_folder(const struct search *s, const json_t *record,
-                                         struct path location)
-{
-    const char *partner = text_of(record, "partner");
-
-    return slice_has_prefix(slice_str(location.text), path_of("%s/failed/", partner).text) &&
-           criteria_accept(s->criteria, COLUMN_PARTNER, partner);
-}
-
 static int add_submission(struct drop *d, struct search *s, json_t *record)
 {
     const json_t *times = json_object_get(record, "times");
@@ -251,10 +255,8 @@ static int add_submission(struct drop *d, struct search *s, json_t *record)
         json_object_set_new(s->resent_ids, text_of(record, "resend-of"), json_true());
     if (x4_json_text(record, "failed-file"))
         json_object_set_new_nocheck(s->failed_files, location.text, json_true());
-    if (is_in_selected_failed_folder(s, record, location))
-        s->states_in_failed |= 1u << submission_state(record);
     /* The time "sent" is missing if the answer to the submission was lost. */
-    if (!*submitted && submission_state(record) >= SUBMISSION_SENT)
+    if (!*submitted && submission_state(record) >= SUBMISSION_PENDING)
         submitted = text_of(times, "taken");
     /* Only our own record proves that a file in WORK belongs to this partner. */
     if (s->partner && slice_has_prefix(slice_str(location.text), WORK))
@@ -336,6 +338,29 @@ static int visit_received(struct drop *d, int folder, const char *name, void *se
     return error;
 }
 
+/* Most notices are copies of a status file, which supplies the other columns. */
+static int add_notice(struct drop *d, struct search *s, int folder, const char *name)
+{
+    const struct path location = path_of("%s/%s", s->place.text, name);
+    json_auto_t *notice = NULL;
+    struct utc_text time;
+    struct stat about;
+
+    if (fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) || !S_ISREG(about.st_mode))
+        return X4_OK;
+    if (name_ends_in(name, JSON_NOTICE))
+        file_load_json(d->context, location, &notice);
+    time = utc_text(file_changed_ms(&about));
+    return add_matches(
+        d, s, notice,
+        (struct match){{[COLUMN_DIRECTION] = "out",
+                        [COLUMN_PARTNER] = s->partner,
+                        [COLUMN_STATE] = x4_json_text_or(notice, "state", STATE_IN_FAILED),
+                        [COLUMN_FILE] = x4_json_text_or(notice, "file", name),
+                        [COLUMN_LOCATION] = location.text},
+                       time.text});
+}
+
 /* Scans a file that has no record: it is in "out", or was moved from there to "failed". A file with
  * a temporary name is probably being uploaded, so it is listed only if its exact name is wanted. */
 static int visit_unrecorded(struct drop *d, int folder, const char *name, void *search)
@@ -354,6 +379,8 @@ static int visit_unrecorded(struct drop *d, int folder, const char *name, void *
     json_t *record;
     int error;
 
+    if (!is_in_out && name_is_notice(name))
+        return wants_failed_folder(s) ? add_notice(d, s, folder, name) : X4_OK;
     if (is_in_out && parsed.resend_of)
         json_object_set_new(s->resent_ids, parsed.resend_of, json_true());
     if (!is_named &&
@@ -471,7 +498,7 @@ int search_run(struct drop *d, const struct criteria *criteria, struct matches *
     if (!error && criteria_accept(criteria, COLUMN_DIRECTION, "in"))
         error = search_partners(d, &s, RECEIVED, visit_received);
     *out = (struct matches){(void *)s.matches.p, s.matches.len / sizeof(struct match), s.abridged,
-                            s.is_incomplete, s.states_in_failed};
+                            s.is_incomplete};
     for (size_t i = 0; !error && i < out->count; i++)
         out->items[i].is_being_resent =
             json_object_get(s.resent_ids, out->items[i].cell[COLUMN_ID]) != NULL;

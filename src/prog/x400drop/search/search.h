@@ -30,7 +30,7 @@ enum search_column {
 };
 extern const char *const search_column_names[COLUMN_COUNT];
 
-/* The states of files that have no record. */
+/* The states of files that have no record. As a criterion, the second selects the whole folder. */
 #define STATE_IN_OUT    "unsent"
 #define STATE_IN_FAILED "failed"
 
@@ -46,8 +46,9 @@ struct match {
     int64_t size;
     const char *checksum; /* empty if none was recorded */
     bool is_being_resent; /* A copy that "resend" has made is still waiting. */
-    size_t number;        /* counts the matches within one file, from 0 */
-    size_t interchanges;  /* in the whole file */
+    bool is_withdrawn;
+    size_t number;       /* counts the matches within one file, from 0 */
+    size_t interchanges; /* in the whole file */
 };
 
 struct matches {
@@ -55,10 +56,9 @@ struct matches {
     size_t count;
     size_t abridged;    /* the files whose interchanges or documents are not all known */
     bool is_incomplete; /* Something could not be read, which was reported on standard error. */
-    /* A bit for the submission_state of each file in the selected partners' "failed" folders. */
-    unsigned states_in_failed;
 };
 
+bool match_is_in_failed(const struct match *match);
 int search_run(struct drop *d, const struct criteria *criteria, struct matches *out);
 
 /* criteria.c */

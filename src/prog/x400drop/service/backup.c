@@ -48,7 +48,7 @@ static int return_if_lost(struct drop *d, int folder, const char *id, void *span
                             strcmp(sent, x4_json_text_or(span, "until", "")) <= 0;
 
     (void)folder;
-    if (!error && submission_state(record) == SUBMISSION_SENT && is_in_span) {
+    if (!error && submission_is_under_way(record) && is_in_span) {
         json_object_del(record, "state"); /* This allows the state to move backwards. */
         submission_advance(record, SUBMISSION_UNCERTAIN,
                            "x400d was restored from a backup taken before the file was sent; check "

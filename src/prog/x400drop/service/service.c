@@ -153,6 +153,8 @@ static void do_round(struct drop *d, struct schedule *s)
     incoming_collect(d);
     if (client->is_online)
         incoming_turn(d);
+    if (client->is_online && d->reading.is_complete && !drop_has_provider(d))
+        submissions_follow_pending(d);
     for (size_t i = 0; client->is_online && !drop_is_stopping(d) && i < d->partner_count; i++) {
         outgoing_turn(d, &d->partners[i]);
         outgoing_inspect(d, &d->partners[i]);
@@ -326,6 +328,7 @@ int service_run(struct drop *d)
     faults_free(d);
     x4_json_replace(&d->previously_fetched, NULL);
     x4_json_replace(&d->awaited_reports, NULL);
+    x4_json_replace(&d->pending, NULL);
     LOG_EVENT(d->log, clock_wall_ms(), EVENT_DROP_STOPPED, EV_STR("version", X400D_VERSION));
     log_free(&d->log);
     return error;
