@@ -299,7 +299,7 @@ def test_a_bounced_order_may_be_written_again(mta):
     assert drop.states('p') == ['not-delivered'] * 2
 
 
-def test_a_held_copy_leaves_when_the_original_bounces(office):
+def test_a_held_copy_stays_when_the_original_bounces(office):
     mta = office.start().mta
     mta.ctl('connector', 'pause', mta.place.connector(office.peer.place))
     drop = Drop(office.mta, 'ann', {'p': office.peer.user('tess')})
@@ -309,8 +309,10 @@ def test_a_held_copy_leaves_when_the_original_bounces(office):
         drop.wait_event(HELD, 2)
         [item] = wait_for(office.mta.queue, 'the original is queued')
         office.mta.ctl('queue', 'return', item['item'])
-        drop.wait_event(HELD, 3)
-    assert drop.states('p') == ['not-delivered', 'pending'] and drop.names('p/out') == ['c']
+        wait_for(lambda: drop.states('p') == ['not-delivered'], 'the bounce has arrived')
+    assert drop.statuses('p')[0]['resend-safe'] and drop.once().names('p/out') == ['b', 'c']
+    drop.put('p', 'd', edifact(1))
+    assert drop.once().names('p/out') == ['b', 'c'] and len(drop.states('p')) == 2, 'a new file is a decision'
 
 
 def test_a_copy_of_an_uncertain_order_is_held(mta, drop):

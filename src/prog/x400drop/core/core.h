@@ -49,7 +49,6 @@ struct partner {
     bool was_listed;              /* "out" has been read since x400drop started. */
     /* The number of files in "out" that are held because of their name, marker or content. */
     size_t held_count;
-    bool must_check_repeats;    /* A submission has failed, so a held copy may have to leave. */
     int64_t retry_ms, pause_ms; /* when to send again after a failure, and the current back-off */
     int64_t age_checked_ms;     /* when its folders were last checked for old files */
     /* The number of a large mailbox entry for which this partner's later entries must wait, or

@@ -89,22 +89,6 @@ struct watched_file *watched_files_remove(struct watched_files *table, const cha
     return file;
 }
 
-static void reconsider_repeat(const void *node, VISIT visit, int depth)
-{
-    struct watched_file *file = *(struct watched_file *const *)node;
-
-    (void)visit, (void)depth;
-    if (!file->has_passed)
-        return;
-    free(file->objection);
-    file->objection = NULL;
-}
-
-void watched_files_reconsider_repeats(struct watched_files *table)
-{
-    twalk(table->tree, reconsider_repeat);
-}
-
 void watched_files_clear(struct watched_files *table)
 {
     tdestroy(table->tree, free_entry);

@@ -41,6 +41,4 @@ struct watched_file *watched_files_find(const struct watched_files *table, const
 bool watched_files_add(struct watched_files *table, struct watched_file *file);
 /* Removes an entry, and passes it to the caller. Returns NULL if there is no such entry. */
 struct watched_file *watched_files_remove(struct watched_files *table, const char *name);
-/* Discards the objections to files that are held only because they are repetitions. */
-void watched_files_reconsider_repeats(struct watched_files *table);
 void watched_files_clear(struct watched_files *table);

@@ -472,9 +472,6 @@ void outgoing_turn(struct drop *d, struct partner *partner)
         fault_set(d, FAULT_IN_DOUBT, partner->name, false);
     if (!error)
         error = partner_check_address(d, partner);
-    if (partner->must_check_repeats)
-        watched_files_reconsider_repeats(&partner->watched);
-    partner->must_check_repeats = false;
     if (!error && has_out_folder)
         error = pick_files(d, partner, start_submission);
     if (error || !partner->waits_for_worker)

@@ -99,7 +99,7 @@ static int load_upgraded(struct drop *d, const char *address, const json_t *dige
 }
 
 struct repeats {
-    size_t known, repeated; /* numbers of interchanges */
+    size_t repeated; /* the number of interchanges */
     bool is_uncertain;
     struct path first; /* describes the first repeated interchange */
 };
@@ -115,8 +115,6 @@ static int find_repeats(struct drop *d, const char *address, const struct file_s
 
         if (error)
             return error;
-        if (attempts)
-            found->known++;
         original = find_original(d, attempts, file);
         if (original && found->repeated++ == 0)
             found->first = path_of("interchange %s was already submitted at %s",
@@ -156,7 +154,7 @@ int repeats_check(struct drop *d, const struct partner *partner, const char *nam
                   const struct file_scan *scan)
 {
     struct candidate file = {path_of("%s/out/%s", partner->name, name)};
-    struct repeats found = {.known = 0};
+    struct repeats found = {.repeated = 0};
     struct path text;
     json_t *note;
     int error;
@@ -171,8 +169,6 @@ int repeats_check(struct drop *d, const struct partner *partner, const char *nam
     if (error)
         return error;
     text = found.repeated ? describe_repeats(&found, scan) : describe_loss(d, &file);
-    if (found.known && !*text.text) /* The originals have failed, so any note is outdated. */
-        return X4_OK;
     file_load_json(d->context, note_path(&file.about), &note);
     if (!*text.text)
         text = path_of("%s", member(note, "text"));

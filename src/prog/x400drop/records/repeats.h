@@ -3,8 +3,8 @@
  *
  * Interchanges are compared by their content, because some systems reuse control references.
  * A file is held if the partner has or may still get one of its interchanges (attempts.h). It then
- * gets a note in REPEATS, so that it does not leave by itself when the original expires. If WORK
- * is lost, all interchanges that are waiting in "out" are held. */
+ * gets a note in REPEATS, so that it does not leave by itself when the original fails or expires.
+ * If WORK is lost, all interchanges that are waiting in "out" are held. */
 #pragma once
 
 #include "prog/x400drop/core/folders.h"

@@ -459,8 +459,6 @@ int submission_settle(struct drop *d, json_t *submission)
         error = place_file(d, submission);
     if (!error)
         error = attempts_record(d, submission);
-    if (submission_has_failed(submission))
-        partner_named(d, member(submission, "partner"))->must_check_repeats = true;
     if (!error && state != SUBMISSION_WAITING &&
         file_exists(d->context, submission_give_up_path(submission)))
         file_remove(d->context, submission_give_up_path(submission));
