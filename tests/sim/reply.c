@@ -128,6 +128,18 @@ const char *admin_reply_key(const struct admin_reply *reply)
     return NULL;
 }
 
+const char *admin_reply_mailbox(const struct admin_reply *reply)
+{
+    (void)reply;
+    return NULL;
+}
+
+void admin_reply_set_flag(struct admin_reply *reply, const char *header)
+{
+    (void)reply;
+    (void)header;
+}
+
 bool admin_reply_digest_json(struct admin_reply *reply, const json_t *subject)
 {
     (void)reply;

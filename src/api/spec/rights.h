@@ -36,3 +36,6 @@ unsigned api_role_rights(const char *role, bool contents);
 const char *api_right_holder(unsigned rights);
 /* Returns the name of one right, such as "view". */
 const char *api_right_name(enum api_right right);
+
+/* The user name of a token begins with this text. */
+#define API_TOKEN_USER_PREFIX "token "

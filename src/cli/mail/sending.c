@@ -174,7 +174,10 @@ static int send_copy(const struct submitter *submitter, const struct draft *draf
             json_object_get(*sent, "blind-copies"),
             json_pack("{s:s, s:s*}", "address", blind, "mts-id", x4_json_text(answer, "mts-id")));
     } else {
-        complain(0, "the message was sent to the preceding recipients, but not to %s", blind);
+        complain(0, "the message was sent to the preceding recipients, but %s to %s",
+                 status == EXIT_IN_DOUBT ? "possibly not" : "not", blind);
+        if (status == EXIT_NO_DAEMON || status == EXIT_TEMPORARY) /* Scripts would try again. */
+            status = EXIT_IN_DOUBT;
     }
     arena_free(&arena);
     json_decref(envelope);

@@ -25,6 +25,7 @@ enum ctl_exit {
     EXIT_CONFIG = 5,    /* invalid configuration; nothing was changed */
     EXIT_TEMPORARY = 6, /* temporary failure (busy, full or timed out); try again */
     EXIT_PROBLEMS = 7,  /* status --check, node ready: the MTA is running but has a problem */
+    EXIT_IN_DOUBT = 8,  /* a message may have been submitted, so a retry could duplicate it */
 };
 
 /* Returns true if the output goes to a terminal, or after output_expect_people(). That function

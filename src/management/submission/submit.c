@@ -2,10 +2,13 @@
 /* Messages and probes submitted through the API. */
 
 #include "api/server/server.h"
+#include "api/spec/headers.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "conf/directory/former_names.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
+#include "management/common/new_attributes.h"
 #include "management/common/task.h"
 #include "management/submission/content_check.h"
 #include "management/submission/submission.h"
@@ -35,7 +38,7 @@ struct submission {
     int error;         /* reported at the end */
     char why[CONTROL_TEXT];
     /* With an Idempotency-Key it is safe to repeat (mta/accept/idempotency.h). */
-    char key[MTA_KEY_MAX];
+    char user_key[MTA_KEY_MAX], mailbox_key[MTA_KEY_MAX];
     struct mta_idempotent how;
     struct content_check check;
 };
@@ -140,10 +143,20 @@ static void refuse_reused_key(struct submission *s, const struct mta_accepted *f
     task_free(s);
 }
 
+/* After these errors of a commit, the store may have the message all the same. */
+static bool may_have_committed(int error)
+{
+    return error == X4_ELOST || error == X4_EFENCED || error == X4_EBUSY || error == X4_EIO;
+}
+
 static void answer_with_key(void *ctx, int error, const struct mta_accepted *accepted)
 {
     struct submission *s = ctx;
 
+    if (!error && accepted->is_earlier)
+        admin_reply_set_flag(s->task.reply, API_HEADER_REPLAYED);
+    if (!s->error && may_have_committed(error))
+        admin_reply_set_flag(s->task.reply, API_HEADER_IN_DOUBT);
     if (error && error == s->error)
         task_refuse(s, error, "%s", s->why);
     else if (error)
@@ -157,19 +170,49 @@ static void answer_with_key(void *ctx, int error, const struct mta_accepted *acc
         task_answer(s, submitted_json(s, accepted->mts_id));
 }
 
+/* Needed beside 0.8, which stores a token's keys under the token's name. */
+static bool has_older_node(const struct control *c)
+{
+    static const struct new_attribute keys = {.release = "0.9", .class_name = "token"};
+    char unused[CONTROL_TEXT];
+
+    return new_attribute_check_nodes(c, &keys, unused, sizeof(unused)) != X4_OK;
+}
+
+/* A key belongs to its user. The keys of a token belong to its mailbox instead, so that a retry is
+ * recognised after the token has been replaced. */
+static void choose_keys(struct submission *s)
+{
+    const struct admin_reply *reply = s->task.reply;
+    const char *mailbox = admin_reply_mailbox(reply);
+
+    snprintf(s->user_key, sizeof(s->user_key), "%s\n%s", admin_reply_user(reply),
+             admin_reply_key(reply));
+    s->how.key = s->user_key;
+    if (!mailbox)
+        return;
+    snprintf(s->mailbox_key, sizeof(s->mailbox_key), "mailbox\n%s\n%s",
+             directory_lasting_name(mta_directory(control_mta(s->task.c)), mailbox),
+             admin_reply_key(reply));
+    if (has_older_node(s->task.c)) {
+        s->how.other_key = s->mailbox_key;
+    } else {
+        s->how.key = s->mailbox_key;
+        s->how.other_key = s->user_key;
+    }
+}
+
 /* A submission that cannot be accepted gets its error only if its key is new, and is otherwise
  * answered as a repetition. */
 static void end_with_key(struct submission *s)
 {
     struct admin_reply *reply = s->task.reply;
 
-    /* The key includes the user, so the keys of different users cannot collide. */
-    snprintf(s->key, sizeof(s->key), "%s\n%s", admin_reply_user(reply), admin_reply_key(reply));
-    s->how = (struct mta_idempotent){.key = s->key,
-                                     .digest = (int64_t)admin_reply_digest(reply),
+    s->how = (struct mta_idempotent){.digest = (int64_t)admin_reply_digest(reply),
                                      .memo = admin_reply_memo(reply),
                                      .done = answer_with_key,
                                      .ctx = s};
+    choose_keys(s);
     if (s->error ? mta_refuse_idempotent(control_mta(s->task.c), s->error, &s->how)
                  : mta_in_end_idempotent(&s->in, &s->how))
         task_finish(s, X4_ENOMEM);

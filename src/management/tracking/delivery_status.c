@@ -8,6 +8,7 @@
  * copies, separated by commas. */
 #include "api/spec/rights.h"
 #include "base/limits.h"
+#include "conf/directory/index/parties.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/tracking/tracked_message.h"
@@ -20,7 +21,9 @@ struct status_request {
     struct task task;
     struct slice unread_ids;
     const char *submitter; /* Set for a token or x400drop, which see only their own messages. */
-    unsigned states;       /* of the copies so far */
+    const char *mailbox;   /* of a token, which also sees what other tokens have sent from it */
+    const struct directory *directory; /* only with `mailbox` */
+    unsigned states;                   /* of the copies so far */
 
     /* The copy that is being read. */
     struct slice id;
@@ -41,6 +44,19 @@ static int add_specified(struct status_request *r, const struct store_track *sub
     return has_failed ? X4_ENOMEM : X4_OK;
 }
 
+static bool may_see_message(const struct status_request *r)
+{
+    const char *user = x4_json_text_or(r->message.json, "user", "");
+    const struct conf_object *sender;
+
+    if (!r->submitter || strcmp(user, r->submitter) == 0)
+        return true;
+    if (!r->mailbox || !slice_has_prefix(slice_str(user), API_TOKEN_USER_PREFIX))
+        return false;
+    sender = conf_recipient_at(r->directory, x4_json_text(r->message.json, "originator"));
+    return sender && conf_dn_equal(sender->dn, r->mailbox);
+}
+
 static bool take_record(void *ctx, const struct store_track *record)
 {
     struct status_request *r = ctx;
@@ -57,7 +73,7 @@ static bool take_record(void *ctx, const struct store_track *record)
     tracked_message_add(&r->message, record);
     if (is_submission)
         r->error = add_specified(r, record);
-    return !r->submitter || x4_json_text_is(r->message.json, "user", r->submitter);
+    return !is_submission || may_see_message(r);
 }
 
 static json_t *recipient_status(const struct status_request *r, const char *address)
@@ -104,7 +120,7 @@ static int read_copy(struct store *reader, void *ctx)
     r->specified = json_array();
     if (r->id.len > 0 && r->id.len <= ID_MAX)
         error = scan_records(reader, r);
-    if (r->submitter && !x4_json_text_is(r->message.json, "user", r->submitter))
+    if (!may_see_message(r))
         json_array_clear(r->specified);
     r->is_found = json_array_size(r->specified) > 0;
     if (!error && r->is_found)
@@ -148,6 +164,9 @@ void control_delivery_status(void *ctx, const struct admin_query *query, struct 
     r->unread_ids = arena_dup(&r->task.arena, slice_str(x4_json_text_or(query->params, "id", "")));
     r->submitter =
         admin_reply_rights(reply) & (API_TOKEN | API_DROP) ? admin_reply_user(reply) : NULL;
+    r->mailbox = admin_reply_mailbox(reply);
+    if (r->mailbox)
+        r->directory = task_directory(r);
     r->task.answer = json_pack("{s:[]}", "recipients");
     if (!slice_present(r->unread_ids))
         task_finish(r, X4_ENOMEM);

@@ -36,6 +36,7 @@ enum {
     NUMBER_KEY = 48,
     EARLIER_MAX = 64, /* associations that a note remembers besides the last */
     NOTE_MAX = 4096,
+    KEY_NAME_SIZE = sizeof(TOPIC "\n") + MTA_KEY_MAX,
 };
 
 typedef void step_fn(struct mta_keyed *k, int error);
@@ -62,10 +63,24 @@ struct mta_keyed {
 
 /* ---- notes ----------------------------------------------------------------------------------- */
 
+static const char *name_of_key(const char *key, char name[KEY_NAME_SIZE])
+{
+    snprintf(name, KEY_NAME_SIZE, TOPIC "\n%s", key);
+    return name;
+}
+
 static struct slice number_key(const char *prefix, int64_t number, char key[NUMBER_KEY])
 {
     snprintf(key, NUMBER_KEY, "%s%llx", prefix, (unsigned long long)number);
     return slice_str(key);
+}
+
+static int read_other_note(struct store *reader, struct mta_keyed *k)
+{
+    char name[KEY_NAME_SIZE];
+
+    return mta_note_read(reader, SLICE_LIT(TOPIC), slice_str(name_of_key(k->how.other_key, name)),
+                         &k->found);
 }
 
 static int read_notes(struct store *reader, void *keyed)
@@ -75,6 +90,8 @@ static int read_notes(struct store *reader, void *keyed)
     json_t *mark;
     int error = mta_note_read(reader, SLICE_LIT(TOPIC), slice_str(k->name), &k->found);
 
+    if (!error && !k->found && k->how.other_key)
+        return read_other_note(reader, k);
     if (error || !k->found || !k->token)
         return error;
     error = mta_note_read(reader, SLICE_LIT(SPENT_TOPIC),
@@ -389,10 +406,9 @@ static struct mta_keyed *keyed_new(struct mta *mta, const struct mta_idempotent 
 static struct mta_keyed *new_with_key(struct mta *mta, const struct mta_idempotent *how,
                                       const struct mta_in *in)
 {
-    char name[sizeof(TOPIC "\n") + MTA_KEY_MAX];
+    char name[KEY_NAME_SIZE];
 
-    snprintf(name, sizeof(name), TOPIC "\n%s", how->key);
-    return keyed_new(mta, how, name, in);
+    return keyed_new(mta, how, name_of_key(how->key, name), in);
 }
 
 static struct mta_keyed *new_with_digest(struct mta_in *in, const struct mta_idempotent *how)

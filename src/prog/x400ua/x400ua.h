@@ -11,7 +11,7 @@
 #include "prog/x400ua/profile.h"
 
 /* Exit statuses in addition to those that are shared with x400ctl. */
-enum { EXIT_NOTHING = 7, EXIT_IN_DOUBT = 8 };
+enum { EXIT_NOTHING = 7 };
 
 struct ctl {
     struct args args;

@@ -265,6 +265,34 @@ def test_a_retry_gets_the_first_response_whatever_has_changed(console, ann, bob)
     assert (len(ann.ids()), len(bob.ids())) == (2, 0)
 
 
+def test_keys_belong_to_the_mailbox(console, ann, bob):
+    message = {'to': ['bob'], 'bcc': ['bob'], 'text': 't'}
+    sent = ann.send('k', **message)
+    console.mta.ctl('rename', 'ann', 'orders')
+    successor = Application.create(console, 'successor', 'orders')
+    console.mta.ctl('token', 'revoke', 'ann')
+    assert successor.send('k', **message) == sent and len(bob.ids()) == 2
+    assert successor.ask('POST', 'send', message | {'text': 'other'}, 'k').status == 409
+    both = Application.create(console, 'both', 'bob', 'orders')
+    assert successor.statuses(sent) == both.statuses(sent) == ['delivered'] * 2
+    assert bob.ask('GET', 'status', id=sent['id']).status == 404
+    assert both.send('k', from_='bob', **message)['id'] != sent['id'] and len(bob.ids()) == 4
+
+
+def test_the_old_key_does_not_swallow_a_resend(console, ann, bob):
+    message = {'to': [console.mta.place.user('carl')], 'text': 't'}
+    sent = ann.send('k', **message)
+    console.mta.ctl('add', 'mailbox', 'carl')
+    answer = ann.ask('POST', 'send', message, 'k')
+    assert (answer.status, answer.body['error'], answer.body['id']) == (409, 'already-failed', sent['id'])
+    assert not console.mta.messages('carl')
+    assert ann.send('k2', **message) == ann.send('k2', **message) and len(console.mta.messages('carl')) == 1
+    partly = {'to': ['bob'], 'bcc': [console.mta.place.user('nobody')], 'text': 't'}
+    sent = ann.send('k3', **partly)
+    assert 'already-failed' not in sent
+    assert ann.send('k3', **partly) == sent | {'already-failed': 1} and len(bob.ids()) == 1
+
+
 def test_a_retry_is_recognised_by_its_meaning(console, ann, bob):
     message = {'to': ['bob'], 'bcc': ['bob'], 'text': 'ü', 'attachments': [attachment('a', b'one')]}
     sent = ann.send('k', **message)

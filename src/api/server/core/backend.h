@@ -67,6 +67,8 @@ void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pi
 void admin_reply_change_outdated(struct admin_reply *reply);
 /* Who asks, for the event log: "root", "uid 1000", "ann". Lives as long as the reply. */
 const char *admin_reply_user(const struct admin_reply *reply);
+/* The DN of the mailbox for which a token of the mail API acts, or NULL. */
+const char *admin_reply_mailbox(const struct admin_reply *reply);
 /* What that user may do: enum api_right. */
 unsigned admin_reply_rights(const struct admin_reply *reply);
 /* A client that has no answer to a submission cannot know whether its message was stored. With the
@@ -78,6 +80,8 @@ const char *admin_reply_key(const struct admin_reply *reply);
  * the key, and returned if the key is reused, so that x400-admin can recognise a reformatted retry.
  */
 const char *admin_reply_memo(const struct admin_reply *reply);
+/* Gives the response a header with the value "true". The name must be a constant. */
+void admin_reply_set_flag(struct admin_reply *reply, const char *header);
 /* The digest of the envelope of such a request, and of as much of the content as has come. */
 uint64_t admin_reply_digest(const struct admin_reply *reply);
 /* Checks the key and computes the digest for a request that is not an upload. `subject` must

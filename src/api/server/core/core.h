@@ -43,6 +43,7 @@ struct admin_reply {
     struct admin *admin;
     struct MHD_Connection *connection; /* NULL: a local request, see forwarded.c */
     struct MHD_Response *response;     /* the answer, when finished */
+    const char *flag;                  /* see admin_reply_set_flag(); may be NULL */
     unsigned status;
     bool finished;
     bool suspended;

@@ -103,6 +103,8 @@ void admin_reply_response(struct admin_reply *reply, unsigned status, struct MHD
     if (response) {
         MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, content_type);
         MHD_add_response_header(response, MHD_HTTP_HEADER_CACHE_CONTROL, "no-store");
+        if (reply->flag)
+            MHD_add_response_header(response, reply->flag, "true");
     }
     reply->response = response;
     reply->status = status;
@@ -229,6 +231,16 @@ void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pi
 const char *admin_reply_user(const struct admin_reply *reply)
 {
     return reply->user;
+}
+
+const char *admin_reply_mailbox(const struct admin_reply *reply)
+{
+    return reply->rights & API_TOKEN && *reply->mailbox ? reply->mailbox : NULL;
+}
+
+void admin_reply_set_flag(struct admin_reply *reply, const char *header)
+{
+    reply->flag = header;
 }
 
 unsigned admin_reply_rights(const struct admin_reply *reply)

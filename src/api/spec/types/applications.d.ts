@@ -118,6 +118,11 @@ declare namespace Api {
      * gets an error instead if the failure is temporary, and its retry sends the missing copies.
      */
     stopped?: string;
+    /**
+     * In the response to a repeated Idempotency-Key: the number of recipients that are resend-safe.
+     * Nothing was sent to them again; that needs a new request with a new key.
+     */
+    'already-failed'?: Integer;
     /** Problems with the sent message, such as a text that a connector may convert. */
     warnings?: string[];
   }
@@ -319,8 +324,9 @@ declare namespace Api {
 
   interface SendHeaders {
     /**
-     * A text of up to 120 bytes that is unique for the message. If the same token repeats the
-     * request within 24 hours, it gets the original response, or 409 if the message is different.
+     * A text of up to 120 bytes that is unique for the message. If any token of the mailbox
+     * repeats the request within 24 hours, it gets the original response, or 409 if the message is
+     * different or has failed for all recipients.
      * @example "order-4711"
      */
     'Idempotency-Key'?: string;

@@ -4,7 +4,8 @@ declare namespace Api {
   interface RetryHeaders {
     /**
      * A unique text of up to 128 bytes that makes it safe to repeat the request for 24 hours. A
-     * repetition gets the original response, or 409 if its body is different.
+     * repetition gets the original response with the header Idempotent-Replayed, or 409 if its body
+     * is different.
      * @example "order-4711"
      */
     'Idempotency-Key'?: string;

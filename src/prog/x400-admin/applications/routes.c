@@ -125,12 +125,20 @@ void mail_send(struct request *r, const char *entry)
     compose_and_submit(r);
 }
 
+/* A token may see the messages of all its mailboxes, but x400d is asked about one at a time. */
 void mail_status(struct request *r, const char *entry)
 {
     const struct api_request status = {"GET", "/v1/track/status",
                                        .parameters = {{"id", request_parameter(r, "id")}}};
+    const json_t *mailboxes = json_object_get(r->token, "mailboxes");
+    size_t next = 0;
 
     (void)entry;
-    if (proxy_open(r, status))
-        proxy_answer(r);
+    do {
+        snprintf(r->person.mailbox, sizeof(r->person.mailbox), "%s",
+                 x4_json_text_or(json_array_get(mailboxes, next++), "mailbox", ""));
+        if (!proxy_open(r, status))
+            return;
+    } while (next < json_array_size(mailboxes) && api_call_status(r->call) == MHD_HTTP_NOT_FOUND);
+    proxy_answer(r);
 }

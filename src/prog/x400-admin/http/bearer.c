@@ -106,9 +106,8 @@ bool bearer_authenticate(struct request *r)
     r->token_checked_ms = clock_ms();
     r->person = (struct person){.role = "application", .rights = API_TOKEN};
     snprintf(r->person.account, sizeof(r->person.account), "%s", attempt.name);
-    /* Idempotency keys and sent messages belong to this name. With the ID in it, a later token of
-     * the same name does not inherit them. */
-    snprintf(r->person.name, sizeof(r->person.name), "token %s (%s)",
+    /* With the ID in the name, tracking tells this token from a later one of the same name. */
+    snprintf(r->person.name, sizeof(r->person.name), API_TOKEN_USER_PREFIX "%s (%s)",
              x4_json_text_or(r->token, "name", ""), x4_json_text_or(r->token, "id", ""));
     return true;
 }

@@ -4,6 +4,7 @@
  * untrusted and has to be decoded first. Each copy is then submitted to x400d. */
 #include "prog/x400-admin/mail/mail.h"
 
+#include "api/spec/headers.h"
 #include "api/spec/spec.h"
 #include "confine/sandbox.h"
 #include "mts/identifier_text.h"
@@ -30,6 +31,8 @@ struct sending {
     struct job_result result;
     struct buf composed; /* the only copy, if the shared sandbox has composed it */
     json_t *sent;
+    size_t replayed_count; /* of the copies in `sent` that an earlier request has submitted */
+    size_t failed_count;   /* of the recipients whom these copies have certainly not reached */
 };
 
 /* With an Idempotency-Key, the message's identifier is derived from the request, so that a retry
@@ -121,6 +124,8 @@ static json_t *finish_submission(struct sending *s, struct api_call **call,
                                  struct api_result *outcome)
 {
     x4_json_replace(&s->conflict, NULL);
+    if (api_call_status(*call) == 200 && api_call_header(*call, API_HEADER_REPLAYED))
+        s->replayed_count++;
     if (api_call_status(*call) != 409)
         return api_call_finish(call, outcome);
     s->conflict = api_call_read_json(*call);
@@ -203,9 +208,12 @@ static bool submit_copy(struct sending *s, struct api_result *outcome)
         close_sandbox(s);
     if (note_sent(s, finish_submission(s, &call, outcome)))
         return true;
-    if (outcome->status < 400)
-        *outcome = (struct api_result){
-            .status = 503, .error = "mta-down", .why = "x400d is not responding"};
+    if (outcome->status >= 400)
+        return false;
+    outcome->status = 503;
+    snprintf(outcome->error, sizeof(outcome->error), "mta-down");
+    snprintf(outcome->why, sizeof(outcome->why), "x400d is not responding%s",
+             outcome->is_unsent ? "" : "; the message may or may not have been submitted");
     return false;
 }
 
@@ -236,9 +244,10 @@ static json_t *list_warnings(const struct job_result *result)
 static void reply_sent(struct sending *s, const char *why_stopped)
 {
     reply_json(s->request, 200,
-               json_pack("{s:o, s:O, s:s, s:o*, s:o*}", "id", status_id(s->sent), "sent", s->sent,
-                         "ipm", s->identifier, "stopped", ua_text(slice_str(why_stopped)),
-                         "warnings", list_warnings(&s->result)));
+               json_pack("{s:o, s:O, s:s, s:o*, s:o*, s:o*}", "id", status_id(s->sent), "sent",
+                         s->sent, "ipm", s->identifier, "stopped", ua_text(slice_str(why_stopped)),
+                         "warnings", list_warnings(&s->result), "already-failed",
+                         s->failed_count ? json_integer((json_int_t)s->failed_count) : NULL));
 }
 
 /* Once any copy has been sent, the reply is a success that says why the rest was not, because after
@@ -300,24 +309,76 @@ static void replace_refusal_of_retry(struct sending *s)
         reply_error(s->request, 503, "mta-down", "cannot look up the Idempotency-Key; try again");
 }
 
+/* The error's text has the ID of the key's message between the two given parts. */
+static void refuse_key(struct sending *s, const char *error, const char *before, const char *after)
+{
+    json_t *id = status_id(s->sent);
+
+    reply_json(s->request, 409,
+               json_pack("{s:s, s:s++, s:s, s:O, s:s}", "error", error, "message", before,
+                         json_string_value(id), after, "where", "Idempotency-Key", "id", id,
+                         "mts-id", x4_json_text(json_array_get(s->sent, 0), "mts-id")));
+    json_decref(id);
+}
+
 /* Replaces the error for a reused key with one that names all copies of the key's message. */
 static void name_first_message(struct sending *s)
 {
     struct api_result outcome = {.status = 0};
-    json_t *id;
 
     while (x4_json_text(s->conflict, "mts-id") && note_sent(s, json_incref(s->conflict)))
         json_decref(look_up_key(s, &outcome));
     if (!is_final_refusal(outcome.status))
         return; /* The list may be incomplete. The error from x400d names the first copy. */
-    id = status_id(s->sent);
     reply_discard(s->request);
-    reply_json(s->request, 409,
-               json_pack("{s:s, s:s++, s:s, s:O, s:s}", "error", "exists", "message",
-                         "a different message was already sent with this Idempotency-Key, as ",
-                         json_string_value(id), "; use a new key only to send a further message",
-                         "where", "Idempotency-Key", "id", id, "mts-id",
-                         x4_json_text(json_array_get(s->sent, 0), "mts-id")));
+    refuse_key(s, "exists", "a different message was already sent with this Idempotency-Key, as ",
+               "; use a new key only to send a further message");
+}
+
+/* Returns the number of recipients for which a resend is safe. */
+static size_t count_proven_failures(const json_t *recipients)
+{
+    size_t count = 0;
+
+    JSON_FOR(recipient, recipients)
+        count += x4_json_flag(recipient, "resend-safe");
+    return count;
+}
+
+static void replace_answer_after_failure(struct sending *s, const json_t *recipients)
+{
+    const size_t failed = count_proven_failures(recipients);
+
+    if (failed == 0)
+        return;
+    reply_discard(s->request);
+    if (failed == json_array_size(recipients)) {
+        refuse_key(s, "already-failed", "this Idempotency-Key belongs to the failed message ",
+                   "; nothing was sent now, so use a new key to send it again");
+        return;
+    }
+    s->failed_count = failed;
+    reply_sent(s, NULL);
+}
+
+/* A request that repeats a failed message is probably a deliberate resend, and not a retry. The
+ * original response would suggest that the message has left again. */
+static void check_replayed_message(struct sending *s)
+{
+    json_t *id = status_id(s->sent);
+    const struct api_request question = {"GET", "/v1/track/status",
+                                         .parameters = {{"id", json_string_value(id)}}};
+    struct api_call *call = call_open(s->request->console, &s->request->person, question);
+    struct api_result outcome;
+    json_t *status = api_call_finish(&call, &outcome);
+
+    if (status) {
+        replace_answer_after_failure(s, json_object_get(status, "recipients"));
+    } else if (!is_final_refusal(outcome.status)) {
+        reply_discard(s->request);
+        reply_error(s->request, 503, "mta-down", "cannot look up the Idempotency-Key; try again");
+    }
+    json_decref(status);
     json_decref(id);
 }
 
@@ -349,6 +410,28 @@ static void send_or_repeat(struct sending *s, bool is_valid)
         replace_refusal_of_retry(s);
 }
 
+static void send_from_mailbox(struct sending *s, bool is_valid)
+{
+    send_or_repeat(s, is_valid);
+    if (json_array_size(s->sent) == 0 && adopt_first_request(s))
+        send_or_repeat(s, is_valid);
+}
+
+/* The sender of a retry may have been renamed or disabled, so that no mailbox could be selected.
+ * The key can then belong to any of the token's mailboxes. */
+static void repeat_for_any_mailbox(struct sending *s)
+{
+    struct person *person = &s->request->person;
+
+    JSON_FOR(mailbox, json_object_get(s->request->token, "mailboxes")) {
+        snprintf(person->mailbox, sizeof(person->mailbox), "%s",
+                 x4_json_text_or(mailbox, "mailbox", ""));
+        send_from_mailbox(s, false);
+        if (!is_final_refusal(s->request->status))
+            return;
+    }
+}
+
 void compose_and_submit(struct request *request)
 {
     struct sending s = {.request = request, .key = request_header(request, "Idempotency-Key")};
@@ -362,11 +445,14 @@ void compose_and_submit(struct request *request)
     is_valid = draft_read(request, &s.draft);
     write_memo(&s);
     is_valid = is_valid && draft_complete(request, &s.draft);
-    send_or_repeat(&s, is_valid);
-    if (json_array_size(s.sent) == 0 && adopt_first_request(&s))
-        send_or_repeat(&s, is_valid);
+    if (request->token && !*request->person.mailbox)
+        repeat_for_any_mailbox(&s);
+    else
+        send_from_mailbox(&s, is_valid);
     if (request->status == 409)
         name_first_message(&s);
+    else if (request->status == 200 && *s.digest && s.replayed_count == s.draft.copies)
+        check_replayed_message(&s);
     json_decref(s.conflict);
     draft_free(&s.draft);
     json_decref(s.sent);

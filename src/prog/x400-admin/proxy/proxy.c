@@ -4,6 +4,7 @@
  * content type that the browser will not execute. */
 #include "prog/x400-admin/proxy/proxy.h"
 
+#include "api/spec/headers.h"
 #include "api/spec/spec.h"
 #include "conf/document/document.h"
 #include "prog/x400-admin/common/http_syntax.h"
@@ -57,8 +58,13 @@ static const char *harmless_type(const char *type)
 
 static void pass_answer(struct request *r, unsigned status)
 {
-    static const char *const passed[] = {"ETag", "Content-Range", "Accept-Ranges", "Retry-After",
-                                         "X400-Incomplete"};
+    static const char *const passed[] = {"ETag",
+                                         "Content-Range",
+                                         "Accept-Ranges",
+                                         "Retry-After",
+                                         "X400-Incomplete",
+                                         API_HEADER_REPLAYED,
+                                         API_HEADER_IN_DOUBT};
     struct api_call *call = r->call;
     const char *type = harmless_type(api_call_header(call, "Content-Type"));
     const char *length = api_call_header(call, "Content-Length");

@@ -21,7 +21,9 @@ static void add_resending(struct request *r)
 static int resend_one(struct request r)
 {
     add_resending(&r);
-    return request_show(&r, show_submitted);
+    if (request_submit(&r))
+        print_result(r.ctl, r.json, show_submitted);
+    return request_end(&r);
 }
 
 int cmd_mailbox_resend(struct ctl *ctl)

@@ -32,7 +32,7 @@ static int post_message(struct ctl *ctl, json_t *envelope, const struct ipm_sour
         ua_envelope_line(envelope, (int64_t)content->len, &r.json_body))
         r.status = complain(EXIT_TEMPORARY, "out of memory");
     r.upload = (struct upload){UA_SUBMISSION_TYPE, buf_view(&r.json_body), *content};
-    request_send(&r);
+    request_submit(&r);
     *answer = json_incref(r.json);
     return request_end(&r);
 }

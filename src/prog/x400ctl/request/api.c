@@ -4,9 +4,12 @@
 #include "prog/x400ctl/request/request.h"
 
 #include "api/spec/entry_orders.h"
+#include "api/spec/headers.h"
 #include "base/json.h"
 #include "base/units.h"
+#include "os/clock/clock.h"
 #include "os/terminal/terminal.h"
+#include "ua/submission.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -14,6 +17,8 @@
 #include <unistd.h>
 
 enum { ANSWER_MAX = 1024 * MIB, PROGRESS_FROM = 4 * MIB, BLOCK = 64 * KIB };
+/* A submission in doubt is repeated for long enough that x400d can be restarted. */
+enum { DOUBT_PATIENCE_MS = 10 * SECOND_MS, DOUBT_PAUSE_US = 500 * 1000 };
 
 /* ---- building -------------------------------------------------------------------------------- */
 
@@ -241,6 +246,65 @@ bool request_send(struct request *r)
     r->status = !r->upload.content_type || send_upload(call, &r->upload) ? read_answer(r, call)
                                                                          : EXIT_USAGE;
     api_call_close(&call);
+    return r->status == EXIT_DONE;
+}
+
+/* Returns true if the call leaves it unknown whether x400d has stored the message. An earlier doubt
+ * is ended only by the responses that x400d gives after it has looked up the key. */
+static bool leaves_doubt(struct api_call *call, bool was_in_doubt)
+{
+    const unsigned http = api_call_status(call);
+
+    if (was_in_doubt)
+        return http != 200 && http != 400 && http != 413 && http != 507;
+    if (http == 0)
+        return !api_call_connect_error(call);
+    return api_call_header(call, API_HEADER_IN_DOUBT) != NULL;
+}
+
+/* Returns true if the result is in doubt. Otherwise the request has its result. */
+static bool attempt_submission(struct request *r, bool was_in_doubt)
+{
+    struct api_call *call = open_call(r);
+    bool is_in_doubt = was_in_doubt;
+
+    if (call && !send_upload(call, &r->upload)) {
+        r->status = EXIT_USAGE;
+    } else if (call) {
+        is_in_doubt = leaves_doubt(call, was_in_doubt);
+        buf_reset(&r->content);
+        if (!is_in_doubt)
+            r->status = read_answer(r, call);
+        /* The response that confirms the submission was cut off. */
+        if (r->status != EXIT_DONE && api_call_status(call) == 200) {
+            r->status = EXIT_DONE;
+            is_in_doubt = true;
+        }
+    }
+    api_call_close(&call);
+    return is_in_doubt;
+}
+
+bool request_submit(struct request *r)
+{
+    char key[UA_IDENTIFIER_MAX + 1];
+    bool is_in_doubt;
+    int64_t deadline_ms;
+
+    ua_new_identifier(key);
+    r->idempotency_key = key;
+    is_in_doubt = attempt_submission(r, false);
+    deadline_ms = clock_ms() + DOUBT_PATIENCE_MS;
+    while (is_in_doubt && r->status == EXIT_DONE && clock_ms() < deadline_ms) {
+        usleep(DOUBT_PAUSE_US);
+        is_in_doubt = attempt_submission(r, true);
+    }
+    r->idempotency_key = NULL;
+    if (is_in_doubt)
+        r->status = complain(EXIT_IN_DOUBT,
+                             "the message may or may not have been submitted, because x400d has "
+                             "not confirmed it; look for it with x400ctl track before you send it "
+                             "again");
     return r->status == EXIT_DONE;
 }
 

@@ -75,6 +75,10 @@ typedef void show_fn(const json_t *json);
 /* Sends the request and reads the response. Returns false on failure, including an error response.
  * A request may be modified and sent again; the new response replaces the old one. */
 bool request_send(struct request *r);
+/* Like request_send(), for a request that submits a message. While it is unknown whether x400d has
+ * stored the message, the request is repeated with the same idempotency key. If that remains
+ * unknown, the status is EXIT_IN_DOUBT. */
+bool request_submit(struct request *r);
 /* Sends the request and passes the answer to print_result(). */
 bool request_print(struct request *r, show_fn *show);
 /* Frees the request with its answer, and returns the exit status. */
