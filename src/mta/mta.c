@@ -236,6 +236,8 @@ int mta_load(struct mta *mta)
     int error = mta_identifiers_load(mta);
 
     if (!error)
+        error = mta_restored_load(mta);
+    if (!error)
         error = mta->cluster ? mta_cluster_start(mta) : load_all(mta);
     mta_damage_load(mta);
     mta_run_batch(mta); /* a crash may have interrupted this */

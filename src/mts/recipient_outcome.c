@@ -39,6 +39,7 @@ struct solver {
     struct arena *arena, scratch;
     struct index by_number, by_address; /* by_address is built only when it is needed. */
     size_t only_recipient;              /* MTS_NO_RECIPIENT unless the originator specified one */
+    size_t only_remote_recipient;       /* see find_only_remote_recipient() */
     struct indirect_evidence *indirect; /* for each recipient */
     int error;
 };
@@ -232,14 +233,35 @@ static bool may_have_left(enum mts_result result)
            result == MTS_RESULT_ABANDONED;
 }
 
+/* Returns the specified recipient whose copy is the only one that another MTA can have expanded,
+ * because all other recipients have ended at this MTA. */
+static size_t find_only_remote_recipient(const struct mts_message_evidence *m)
+{
+    size_t found = MTS_NO_RECIPIENT;
+
+    for (size_t i = 0; m->has_all_recipients && i < m->recipient_count; i++) {
+        const struct mts_recipient_outcome *r = &m->recipients[i];
+        const bool has_ended_here = r->result != MTS_RESULT_PENDING && !may_have_left(r->result);
+
+        if (has_ended_here || r->role == MTS_ROLE_FOREIGN || r->redirected_to != MTS_NO_RECIPIENT)
+            continue;
+        if (found != MTS_NO_RECIPIENT || r->role != MTS_ROLE_SPECIFIED || r->was_addressed_again)
+            return MTS_NO_RECIPIENT;
+        found = i;
+    }
+    return found;
+}
+
 /* Returns the recipient for whom a report with an unexpected address has come. A recipient that has
  * not left this MTA is ruled out, because the reporting MTA may have renumbered another one. */
-static size_t find_by_elimination(const struct solver *s, size_t numbered)
+static size_t find_by_elimination(const struct solver *s, size_t numbered, bool is_about_member)
 {
     const size_t successor = successor_of(s, numbered);
 
     if (s->only_recipient != MTS_NO_RECIPIENT)
         return s->only_recipient;
+    if (is_about_member)
+        return s->only_remote_recipient;
     if (successor == MTS_NO_RECIPIENT)
         return MTS_NO_RECIPIENT;
     return may_have_left(s->message->recipients[successor].result) ? numbered : MTS_NO_RECIPIENT;
@@ -277,7 +299,7 @@ static void assign_report(struct solver *s, struct mts_reported_result *report)
         on_behalf = list;
     if (on_behalf == MTS_NO_RECIPIENT &&
         (named == MTS_NO_RECIPIENT || recipients[named].role == MTS_ROLE_FOREIGN))
-        on_behalf = find_by_elimination(s, numbered);
+        on_behalf = find_by_elimination(s, numbered, report->is_about_member);
 
     report->named = successor_of(s, named);
     report->on_behalf = successor_of(s, on_behalf);
@@ -356,6 +378,14 @@ static bool does_indirect_result_apply(enum mts_result direct, enum mts_result i
     return direct <= MTS_RESULT_HANDED_OVER && indirect > direct;
 }
 
+/* Returns true if somebody may have a copy that the recipient's failure is not about. */
+static bool may_have_other_copy(const struct mts_recipient_outcome *r,
+                                const struct indirect_evidence *evidence)
+{
+    return r->was_in_doubt || evidence->is_list || evidence->has_success ||
+           evidence->has_second_copy;
+}
+
 static void conclude(struct mts_recipient_outcome *r, const struct indirect_evidence *evidence)
 {
     if (evidence->report) {
@@ -371,8 +401,8 @@ static void conclude(struct mts_recipient_outcome *r, const struct indirect_evid
         }
     }
     r->has_failed_member = evidence->has_failure && !mts_result_is_failure(r->result);
-    r->is_resend_safe = r->result == MTS_RESULT_FAILED && !r->is_indirect && !evidence->is_list &&
-                        !evidence->has_success && !evidence->has_second_copy;
+    r->is_resend_safe =
+        r->result == MTS_RESULT_FAILED && !r->is_indirect && !may_have_other_copy(r, evidence);
 }
 
 int mts_compute_outcomes(struct mts_message_evidence *message, struct arena *arena)
@@ -385,6 +415,7 @@ int mts_compute_outcomes(struct mts_message_evidence *message, struct arena *are
         return X4_ENOMEM;
     arena_init(&s.scratch, LIMIT_ENVELOPE_ARENA);
     index_numbers(&s);
+    s.only_remote_recipient = find_only_remote_recipient(message);
     for (size_t i = 0; i < message->recipient_count; i++) {
         note_second_copy(&s, message->recipients[i].redirected_to);
         if (message->recipients[i].was_addressed_again)

@@ -74,6 +74,7 @@ struct mts_recipient_outcome {
     /* Set this to what this MTA did. mts_compute_outcomes() replaces it with the outcome. */
     enum mts_result result;
     bool was_addressed_again; /* This MTA has seen a further copy, as from another MTA's list. */
+    bool was_in_doubt;        /* A copy may have left this MTA without a confirmation. */
 
     /* Set by mts_compute_outcomes(). */
     const struct mts_reported_result *report; /* that decided the result; NULL if none did */

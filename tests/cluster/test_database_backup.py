@@ -169,10 +169,11 @@ def test_a_suitable_client_is_chosen_or_asked_for(database, world, tmp_path):
     node.start()
 
 
-def test_revoked_tokens_stay_revoked(database, world, tmp_path):
-    london, file = Place('london'), tmp_path / 'site.tar'
+def test_revoked_tokens_stay_revoked_and_queued_mail_is_in_doubt(database, world, tmp_path):
+    london, paris, file = Place('london'), Place('paris'), tmp_path / 'site.tar'
     store = f'postgresql://postgres@/x400d?host={database.data}'
-    node = world.mta(london, site(london, []), 'node', store=store).start()
+    node = world.mta(london, site(london, [paris], schedule='never'), 'node', store=store).start()
+    ask(node, 'send', '--from', 'ann', '--to', paris.user('bob'), '--text', 'order')
     for name in 'leaked', 'good':
         ask(node, 'token', 'create', name, 'ann')
     backup(node, 'save', file)
@@ -181,6 +182,10 @@ def test_revoked_tokens_stay_revoked(database, world, tmp_path):
         node.stop()
         backup(node, 'restore', file, 'x400d')
         assert [token['name'] for token in ask(node.start(), 'token', 'list')] == ['good']
+    [item] = wait_for(node.queue, 'the queue is loaded')
+    ask(node, '--yes', 'queue', 'return', item['item'])
+    [recipient] = node.tracked(item['mts-id'])[0]['recipients']
+    assert recipient['reason'] == 'transfer-failure' and 'resend-safe' not in recipient
 
 
 def test_a_dump_is_verified_in_a_temporary_server(database, world, tmp_path):

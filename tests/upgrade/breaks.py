@@ -54,6 +54,9 @@ BREAKS = {
         ('console', 'application/json; charset=utf-8 instead of')],
     'Looping mail is held instead of bounced': [('events', '/20308 is gone')],
     "List mail and forwarded Internet mail have the postmaster's return path": [],
+    'Idempotency keys belong to the mailbox': [],
+    'A message that may have left has exit status 8': [],
+    'A held repeat never leaves by itself': [],
     'A store that has been copied is refused': [],
 }
 

@@ -14,7 +14,7 @@ struct recipient_state {
     int64_t number;
     enum mts_recipient_role role;
     enum mts_result result;
-    bool was_addressed_again; /* as in struct mts_recipient_outcome */
+    bool was_addressed_again, was_in_doubt; /* as in struct mts_recipient_outcome */
 };
 
 static inline size_t recipient_state_count(const struct tracked_message *m)

@@ -82,6 +82,9 @@ static int collect_evidence(const struct tracked_message *m, struct arena *arena
     for (size_t i = 0; i < e->recipient_count; i++) {
         const struct recipient_state *state = recipient_state_at(m, i);
         const bool is_redirected = x4_json_text_is(state->json, "step", "redirected");
+        /* If a report on it has come, then its transfer has not been confirmed. */
+        const bool is_still_queued =
+            state->result == MTS_RESULT_PENDING && state->role != MTS_ROLE_FOREIGN;
 
         e->recipients[i] = (struct mts_recipient_outcome){
             .address = x4_json_text(state->json, "address"),
@@ -91,6 +94,7 @@ static int collect_evidence(const struct tracked_message *m, struct arena *arena
                 recipient_index_of(m, is_redirected ? x4_json_text(state->json, "detail") : NULL),
             .result = state->result,
             .was_addressed_again = state->was_addressed_again,
+            .was_in_doubt = state->was_in_doubt || is_still_queued,
         };
     }
     JSON_FOR_AT(i, detail, m->reports)

@@ -25,7 +25,7 @@ static const struct step {
      "Sent via {name:connector}[ for {people:recipients}][, converted to {converted}]"
      "[, with its security label only as text: {label-as-text}]"
      "[, without its security label: {label-dropped}]"
-     "[; signature removed{if:signature-removed}]"
+     "[; signature removed{if:signature-removed}][; possibly for the second time{if:in-doubt}]"
      "[; lost if the remote MTA runs PP{if:unreadable-for-pp}]",
      "Report sent via {name:connector}"
      "[, without any returned content and without its security label: {label-dropped}]"
@@ -77,6 +77,7 @@ static const struct step {
     {"released", "idle", "Released[ by {user}]", "Report released[ by {user}]"},
     {"rerouted", "idle", "Rerouted from {name:connector}[ by {user}]",
      "Report rerouted from {name:connector}[ by {user}]"},
+    {"in-doubt", "warn", "In doubt: a copy may already have left for {people:recipients}"},
     {"returned", "bad", "Returned to sender[ by {user}]", "Report returned[ by {user}]"},
     {"cancelled", "off", "Deferred delivery cancelled by {user} over {protocol}"},
     {"deleted", "bad", "Deleted[ by {user}], without a report", "Report deleted[ by {user}]"},

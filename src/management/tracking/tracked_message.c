@@ -59,6 +59,7 @@ static const struct meaning {
 } meanings[] = {
     {"held", "held", RANK_HERE, MTS_RESULT_PENDING, {"user"}},
     {"released", "pending", RANK_HERE, MTS_RESULT_PENDING, {"user"}},
+    {"in-doubt", "pending", RANK_NONE, MTS_RESULT_PENDING, {NULL}},
     {"transfer-out", "sent", RANK_SENT, MTS_RESULT_RELAYED, {"connector"}},
     {"delivered", "delivered", RANK_DELIVERED, MTS_RESULT_DELIVERED, {"mailbox"}},
     /* as when a report answers a probe */
@@ -134,7 +135,9 @@ const json_t *tracked_message_recipient(const struct tracked_message *m, const c
 struct recipient_state *recipient_find_or_add(struct tracked_message *m, const char *address,
                                               enum mts_recipient_role role)
 {
-    struct recipient_state state = {.rank = RANK_HERE, .role = role};
+    /* A recipient in doubt may have led to the same list members and targets before. */
+    struct recipient_state state = {
+        .rank = RANK_HERE, .role = role, .was_in_doubt = m->was_in_doubt};
     size_t index = recipient_index_of(m, address);
 
     if (!address || m->states.error)
@@ -216,6 +219,8 @@ static void note_outcome(struct recipient_state *r, const struct meaning *m,
 
     if (r && slice_eq(t->action, SLICE_LIT("distributed")))
         r->was_addressed_again = true;
+    if (r && x4_json_flag(detail, "in-doubt"))
+        r->was_in_doubt = true;
     /* Mail that a loop brings back fails here, although an earlier copy has been delivered. */
     if (!r || (r->rank == RANK_DELIVERED && m->rank < RANK_DELIVERED))
         return;
@@ -427,6 +432,7 @@ void tracked_message_add(struct tracked_message *m, const struct store_track *t)
         meaning || track_is_arrival(t) || is_report_made(t) || names_own_report;
     json_t *detail = needs_detail ? x4_json_parse(t->detail) : NULL;
 
+    m->was_in_doubt |= slice_eq(t->action, SLICE_LIT("in-doubt"));
     if (track_is_arrival(t))
         add_arrival(m, t, detail);
     if (meaning && slice_has_prefix(t->action, "reported-"))

@@ -24,6 +24,7 @@ struct tracked_message {
     json_t *lists;        /* by DN: the records of each list that this MTA has expanded */
     enum mts_state state; /* set by tracked_message_conclude() */
     bool was_submitted_here;
+    bool was_in_doubt;     /* for any recipient so far */
     int64_t last_position; /* of the recipients whose records have no numbers */
     /* The following members are set by tracked_message_find_overdue(). */
     bool awaits_report;

@@ -92,6 +92,8 @@ static int delete_item(struct cancellation *c)
 {
     const int64_t id = x4_json_int(c->note, "item");
     struct mta_item *item = mta_find_item(c->mta, id);
+    /* The arrival of an item at another node is unknown, so any restore counts. */
+    const bool is_in_doubt = mta_is_restored(c->mta, item ? item->arrival_ms : 0);
     struct store_txn *txn;
 
     if (item ? item->place == MTA_PLACE_TAKEN : !c->mta->node.ops->shares_queues)
@@ -107,8 +109,8 @@ static int delete_item(struct cancellation *c)
     mta_keyed_finish(c->mta, txn, slice_str(c->mts_id));
     store_notify(txn, STORE_NOTIFY_CANCELLED, id, 0);
     mta_track(c->mta, txn, c->mts_id, "cancelled",
-              json_pack("{s:s, s:s}", "user", conf_dn_leaf(c->agent.mailbox), "protocol",
-                        c->agent.protocol));
+              json_pack("{s:s, s:s, s:o*}", "user", conf_dn_leaf(c->agent.mailbox), "protocol",
+                        c->agent.protocol, "in-doubt", is_in_doubt ? json_true() : NULL));
     store_commit(&txn, deleted, c);
     return X4_OK;
 }

@@ -197,6 +197,8 @@ static bool has_departed(const struct mta_item_fetch *f, int64_t id)
  * the form of a copy has been offered from the queue of the connector's former name. */
 static bool may_have_been_sent(const struct mta *mta, const struct mta_item *item)
 {
+    if (mta_is_restored(mta, item->arrival_ms))
+        return true;
     if (item->form && mta_queue_is_loaded(item->queue))
         return true;
     return item->arrival_ms <= item->queue->ownership.doubt_until_ms &&

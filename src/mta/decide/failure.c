@@ -29,7 +29,7 @@ static struct mts_outcome admit_doubt(struct mta_work *w, struct mts_outcome fai
 {
     const char *text;
 
-    if (!w->replaced || !w->replaced->in_doubt)
+    if (!w->next_history.was_in_doubt)
         return failure;
     /* The addition comes first, because a long text is cut off in the report. */
     text = arena_printf(w->arena, MTS_DOUBT_TEXT " (%s)",

@@ -46,6 +46,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
     w->next_history.checksum = parent->next_history.checksum;
     w->next_history.is_distress = parent->next_history.is_distress;
     w->next_history.answers_distress = parent->next_history.answers_distress;
+    w->next_history.was_in_doubt = parent->next_history.was_in_doubt;
     w->next_history.composed = parent->next_history.composed;
     w->next_history.is_courtesy_copy = f->is_courtesy_copy;
     w->next_history.borrowed = f->borrowed;

@@ -464,8 +464,7 @@ static bool may_go_elsewhere(struct mta_work *w, const struct mts_outcome *failu
     return !w->decide.refusal && !w->decide.is_returned_by_operator &&
            !w->next_history.is_courtesy_copy && w->kind != STORE_QUARANTINE &&
            failure->diagnostic != MTS_PROTOCOL_VIOLATION &&
-           (latest == MTS_NO_TIME || latest > mta_wall(w->mta)) &&
-           !(w->replaced && w->replaced->in_doubt);
+           (latest == MTS_NO_TIME || latest > mta_wall(w->mta)) && !w->next_history.was_in_doubt;
 }
 
 bool mta_redirect_failed(struct mta_work *w, struct mts_outcome *failure)

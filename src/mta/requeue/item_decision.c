@@ -10,6 +10,7 @@
 #include "mta/report/report.h"
 #include "mta/requeue/batch.h"
 #include "mta/requeue/item_decision.h"
+#include "mta/retain/track.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -77,6 +78,8 @@ static void begin_round(struct mta_item_decision *c)
 
     w->arena = &c->arena;
     mta_decision_begin(&c->decision, w);
+    if (!w->error)
+        mta_track_doubt(w);
     c->has_changes = !w->error && c->decide(w, &c->command);
 }
 

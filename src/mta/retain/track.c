@@ -432,6 +432,14 @@ void mta_track_quarantined(struct mta_work *w, const char *why)
                           json_pack("{s:s}", "why", why));
 }
 
+void mta_track_doubt(struct mta_work *w)
+{
+    if (w->kind == STORE_MESSAGE && w->next_history.was_in_doubt &&
+        !w->recipients.history.was_in_doubt)
+        track_with_recipients(w, (struct mta_tracked){.action = "in-doubt"},
+                              json_pack("{s:b}", "in-doubt", true));
+}
+
 void mta_track_command(struct mta_work *w, const char *action, const char *user)
 {
     if (user && w->mts_id)

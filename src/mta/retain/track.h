@@ -54,6 +54,9 @@ void mta_track_members(struct mta_work *work, const char *list, const struct ber
                        bool is_signature_removed, struct arena *arena);
 void mta_track_failed(struct mta_work *work, const struct mts_outcome *outcome);
 void mta_track_quarantined(struct mta_work *work, const char *why);
+/* Records that the work's item is in doubt, unless an earlier work has done so. No later failure of
+ * its recipients then proves that nothing has arrived. */
+void mta_track_doubt(struct mta_work *work);
 /* Records an operator's command on the work's item. Does nothing if `user` is NULL. */
 void mta_track_command(struct mta_work *work, const char *action, const char *user);
 struct mta_tracked {

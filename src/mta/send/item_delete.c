@@ -71,6 +71,8 @@ void mta_delete_sent(struct mta *mta, const struct mta_item *item,
 {
     struct gone *g = calloc(1, sizeof(*g));
 
+    if (item->in_doubt) /* The peer may have received it twice, with two outcomes. */
+        json_object_set_new(record.detail, "in-doubt", json_true());
     record_write(mta, *txn, &record);
     store_delete_item(*txn, item->id, item->object_id);
     if (!g) { /* out of memory: this deletion is not tried again */

@@ -44,7 +44,8 @@ struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
     item->too_long_at_start = queue->limit_at_start && item->content_len > queue->limit_at_start;
     counted_from_ms = mta_recipients_restore(row->item.recipients, item);
     /* it may have been in transfer when the last run ended */
-    item->in_doubt = !item->unoffered && queue != mta->deferred && queue != mta->quarantine;
+    item->in_doubt = (!item->unoffered || mta_is_restored(mta, item->arrival_ms)) &&
+                     queue != mta->deferred && queue != mta->quarantine;
     if (!mta->cluster && row->item.state == STORE_READY) /* rows come by id, not by arrival */
         item->turn_ms = MTA_TURN_OF_ARRIVAL;
     mta_item_add(mta, item, queue,

@@ -73,6 +73,7 @@ static SEQUENCE(
     MEMBER("borrowed", borrowed, &ber_type_integer, BER_CONTEXT(40), BER_DEFAULT),
     MEMBER("answers-distress", answers_distress, &ber_type_boolean, BER_CONTEXT(41), BER_DEFAULT),
     MEMBER("mail-rules", mail_rules, &rule_history_type, BER_CONTEXT(42), BER_OPTIONAL),
+    MEMBER("was-in-doubt", was_in_doubt, &ber_type_boolean, BER_CONTEXT(50), BER_DEFAULT),
     /* The seal must come last, because it is the checksum of all that precedes it. */
     MEMBER("seal", seal, &ber_type_octet_string, BER_CONTEXT(SEAL), BER_OPTIONAL));
 #undef OF

@@ -11,6 +11,7 @@
 #include "mta/spool/damage.h"
 #include "mta/spool/envelope_cache.h"
 #include "mta/spool/item_record.h"
+#include "mta/spool/restored.h"
 #include "mta/spool/row_cache.h"
 #include "mta/spool/row_fetch.h"
 
@@ -18,6 +19,7 @@ struct mta_spool {
     struct mta_row_cache rows;
     struct mta_envelope_cache envelopes;
     struct mta_damage damage;
+    int64_t restored_until_ms; /* see restored.h; 0 if nothing has been restored */
 };
 
 /* An item may own a converted content, which mta/convert makes. The spool has to free it without
@@ -33,7 +35,8 @@ struct mta_item *mta_item_new(int64_t id, int64_t object_id);
 void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queue,
                   enum mta_place place);
 /* Creates an item from a row of the store, and adds it to the queue. Unless the row says that it
- * was never offered, the next hop may have it, so it is in doubt. Returns NULL if out of memory. */
+ * was never offered, the next hop may have it, so it is in doubt. So is a restored item. Returns
+ * NULL if out of memory. */
 struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
                                const struct store_queued *row);
 /* Remembers the size limit that the queue's connector has at the time when its items are loaded. */

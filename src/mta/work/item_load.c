@@ -109,6 +109,8 @@ static int read_item(struct mta_work *w)
     w->source = arena_str(w->arena, w->shared->object->source);
     error = w->source ? mta_item_read(w->replaced, w->arena, &w->recipients) : X4_ENOMEM;
     w->next_history = w->recipients.history;
+    if (w->replaced->in_doubt || mta_is_restored(w->mta, w->arrival_ms))
+        w->next_history.was_in_doubt = true;
     if (error || w->kind == STORE_QUARANTINE)
         return error;
     error = w->shared->is_decoded ? mta_work_set_mts_id(w)

@@ -228,6 +228,26 @@ static void note_result(void *ctx, int result)
     *(int *)ctx = result;
 }
 
+static bool note_arrival(void *ctx, const struct store_queued *queued)
+{
+    int64_t *latest_ms = ctx;
+
+    if (queued->object.arrival_ms > *latest_ms)
+        *latest_ms = queued->object.arrival_ms;
+    return true;
+}
+
+/* Returns the note that puts the queued items in doubt (mta/spool/restored.h). If some of them
+ * cannot be read, it covers all that arrived before the restore. */
+static json_t *describe_queued(struct store *store, int64_t now_ms)
+{
+    int64_t latest_ms = 0;
+
+    if (store_scan_items(store, note_arrival, &latest_ms) && latest_ms < now_ms)
+        latest_ms = now_ms;
+    return json_pack("{s:I}", "arrival-ms", (json_int_t)latest_ms);
+}
+
 /* Skips sequence numbers, because P7 users may have seen numbers assigned after the backup was
  * taken. Also stores notes that raise an alert at the next start, and give companion services the
  * time range that was lost. */
@@ -248,6 +268,7 @@ static int mark_as_restored(struct store *store, const struct store_restore *res
             txn, topic, SLICE_LIT(BACKUP_DUE_SINCE), INT64_MAX,
             json_pack("{s:I, s:b}", "time-ms", (json_int_t)made_ms, "restored", made_ms < now));
         mta_note_put(txn, topic, SLICE_LIT(BACKUP_ALARM), INT64_MAX, json_object());
+        mta_note_put(txn, topic, SLICE_LIT(BACKUP_QUEUED), INT64_MAX, describe_queued(store, now));
         store_delete_note(txn, topic, SLICE_LIT(BACKUP_FAILED));
         revocations_carry_over(restore->directory, txn);
         store_commit(&txn, note_result, &result);

@@ -19,6 +19,7 @@
 #define BACKUP_LAST      "last"      /* {time-ms, user, octets} */
 #define BACKUP_DUE_SINCE "due-since" /* {time-ms}: start of the period without a site backup */
 #define BACKUP_LOST_SPAN "lost-span" /* the API's LostSpan of the last restore */
+#define BACKUP_QUEUED    "queued"    /* {arrival-ms}: of the newest item in the last restore */
 #define BACKUP_ALARM     "alarm"     /* exists until the last restore is acknowledged */
 /* {reason, store-only}; kept until the next successful backup. In a shared store the node's name is
  * appended to the key. */

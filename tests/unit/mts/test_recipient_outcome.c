@@ -35,7 +35,7 @@ struct sent {
     enum mts_recipient_role role;
     size_t redirected_to; /* the position, counted from 1 */
     int64_t number;       /* if it is not the position */
-    bool was_addressed_again;
+    bool was_addressed_again, was_in_doubt;
 };
 
 static const struct outcome_case {
@@ -143,6 +143,18 @@ static const struct outcome_case {
      {{ANN, RELAYED}, {TEAM, RELAYED}},
      {{FAILED, AT("G=Al/S=Team"), .number = 2, .is_about_member = true}},
      "relayed relayed failed!"},
+    {"but only one recipient has left this MTA",
+     {{ANN, DELIVERED}, {TEAM, RELAYED}},
+     {{FAILED, ONE, .number = 1, .is_about_member = true}},
+     "delivered expanded?- failed!"},
+    {"unless a member of our own list has left too",
+     {{ANN, MTS_RESULT_EXPANDED}, {TEAM, RELAYED}, {BOB, RELAYED, MTS_ROLE_DERIVED}},
+     {{FAILED, ONE, .number = 1, .is_about_member = true}},
+     "expanded relayed relayed failed!"},
+    {"a failure after doubt may be about a second copy",
+     {{ANN, RELAYED, .was_in_doubt = true}, {BOB, RELAYED}},
+     {{FAILED, ANN, .number = 1}, {FAILED, BOB, .number = 2}},
+     "failed failed!"},
     {"a failed list with a served member is not safe to resend",
      {{TEAM, RELAYED}},
      {{FAILED, TEAM, .number = 1}, {DELIVERED, ONE, .number = 1}},
@@ -237,9 +249,10 @@ static void check_order(const struct outcome_case *c, const struct mts_reported_
         const int64_t number = s->number ? s->number : (int64_t)i + 1;
 
         recipients[m.recipient_count++] = (struct mts_recipient_outcome){
-            s->address, s->role == MTS_ROLE_SPECIFIED ? number : 0,
-            s->role,    s->redirected_to ? s->redirected_to - 1 : MTS_NO_RECIPIENT,
-            s->result,  s->was_addressed_again};
+            s->address,     s->role == MTS_ROLE_SPECIFIED ? number : 0,
+            s->role,        s->redirected_to ? s->redirected_to - 1 : MTS_NO_RECIPIENT,
+            s->result,      s->was_addressed_again,
+            s->was_in_doubt};
     }
     arena_init(&arena, MIB);
     buf_init(&text, MIB);

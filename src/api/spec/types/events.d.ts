@@ -76,6 +76,8 @@ declare namespace Api {
      * "discarded" record is added.
      */
     'unreadable-for-pp'?: boolean;
+    /** True if a copy may have left earlier, so that no failure of these recipients is resend-safe. */
+    'in-doubt'?: boolean;
     /** The priority of an ATS message. */
     ats?: string;
     filed?: string;

@@ -11,6 +11,7 @@
 #include "management/common/task.h"
 #include "management/storage/storage.h"
 #include "mta/core/notes.h"
+#include "mta/spool/restored.h"
 #include "store/backup/backup.h"
 #include "store/database.h"
 
@@ -57,31 +58,25 @@ static void add_loss(json_t *notes, int64_t until_ms, bool is_certain)
             json_pack("{s:I, s:b}", "until-ms", (json_int_t)until_ms, "certain", is_certain));
 }
 
-/* Adapter for a released format: a node stores the period of its lost commits as a fixed sentence,
- * which nodes of 0.5 also read. This parses the sentence, and widens BACKUP_LOST_SPAN so that it
- * covers all unacknowledged losses. LAST_LOSS also counts the acknowledged ones. */
+/* Widens BACKUP_LOST_SPAN so that it covers all unacknowledged losses of commits. LAST_LOSS also
+ * counts the acknowledged ones. */
 static bool add_lost_commits(void *notes, const struct store_note *note)
 {
     const json_t *span = json_object_get(notes, BACKUP_LOST_SPAN);
-    char text[CONTROL_TEXT], from[CONTROL_TEXT], until[CONTROL_TEXT];
-    const char *first = x4_json_text_or(span, "from", from);
-    const char *last = x4_json_text_or(span, "until", until);
     const bool is_unacknowledged = note->until_ms > INT64_MAX / 2;
-    const char *times;
+    struct mta_loss loss;
+    const char *first = x4_json_text_or(span, "from", loss.from);
+    const char *last = x4_json_text_or(span, "until", loss.until);
 
-    snprintf(text, sizeof(text), "%.*s", SLICE_ARG(note->json));
-    times = strstr(text, " stored from ");
-    if (!times || sscanf(times, " stored from %20s to %20s", from, until) != 2)
+    if (!mta_loss_read(note, &loss))
         return true;
-    /* The sentence rounds the end up, so its last second may already have new mail. */
-    add_loss(notes, time_of(until) - SECOND_MS,
-             !slice_has_prefix(note->key, DATABASE_LOSS_POSSIBLE));
+    add_loss(notes, loss.until_ms, !slice_has_prefix(note->key, DATABASE_LOSS_POSSIBLE));
     if (!is_unacknowledged)
         return true;
-    if (strcmp(from, first) < 0)
-        first = from;
-    if (strcmp(until, last) > 0)
-        last = until;
+    if (strcmp(loss.from, first) < 0)
+        first = loss.from;
+    if (strcmp(loss.until, last) > 0)
+        last = loss.until;
     json_object_set_new(notes, BACKUP_LOST_SPAN,
                         json_pack("{s:s, s:s}", "from", first, "until", last));
     return true;
