@@ -150,6 +150,18 @@ bool sim_has_second_copy(const struct sim_world *w, uint64_t id)
     return false;
 }
 
+bool sim_was_repeated_elsewhere(const struct sim_world *w, uint64_t id, int node)
+{
+    SIM_NOTES(n, w)
+    {
+        const bool goes_again = n->seen == SIM_REROUTED || n->seen == SIM_BEGUN;
+
+        if (goes_again && n->id == id && n->node != node && doubt_before(w, n, n->peer))
+            return true;
+    }
+    return false;
+}
+
 bool sim_had_other_copy(const struct sim_world *w, const struct sim_note *g)
 {
     return (doubt_before(w, g, 0) && g->reason == MTS_TRANSFER_FAILURE) ||

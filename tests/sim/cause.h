@@ -11,6 +11,8 @@ uint64_t sim_letter_id(const struct sim_letter *letter);
 bool sim_went_by_1984(const struct sim_world *world, uint64_t id, bool and_reports);
 /* Did an MTA send it again, without a confirmation, by another route or in another mode? */
 bool sim_has_second_copy(const struct sim_world *world, uint64_t id);
+/* Did an MTA other than this node send it again, by any route, after a transfer in doubt? */
+bool sim_was_repeated_elsewhere(const struct sim_world *world, uint64_t id, int node);
 /* Could the letter be elsewhere too, when this note gave it up? */
 bool sim_had_other_copy(const struct sim_world *world, const struct sim_note *given_up);
 /* Can it have come to the node more than once, by what its senders did? */

@@ -61,7 +61,9 @@ static void strike(struct sim_world *w, struct sim_node *n, const struct mta_ite
                              LIMIT_CHUNK, &got);
     sim_node_forbid_reads(n);
     free(chunk);
-    w->damage = (struct sim_damage){.reads_before = sim_disk_counts(n->disk)->damaged};
+    w->damage = (struct sim_damage){.object = item->object_id,
+                                    .counted_from = sim_now(w),
+                                    .reads_before = sim_disk_counts(n->disk)->damaged};
     if (w->damage.reads_before == before) { /* the read has failed */
         sim_disk_mend(n->disk);
         return;
@@ -69,6 +71,24 @@ static void strike(struct sim_world *w, struct sim_node *n, const struct mta_ite
     w->damage.node = n;
     sim_say(w, n, "octet %llu of item %lld is damaged", (unsigned long long)octet,
             (long long)item->id);
+}
+
+/* A content is read ahead. If the peer or the network ends a transfer first, the MTA never gets the
+ * result of that read. */
+static uint64_t count_broken_transfers(const struct sim_world *w)
+{
+    const struct sim_damage *d = &w->damage;
+    uint64_t id = 0, count = 0;
+
+    SIM_NOTES(n, w)
+    {
+        if (n->node != d->node->number || n->at < d->counted_from)
+            continue;
+        if (n->seen == SIM_BEGUN && n->object == d->object)
+            id = n->id;
+        count += n->seen == SIM_TRANSFER_FAILED && n->id == id && !n->discarded;
+    }
+    return count;
 }
 
 static void judge(struct sim_world *w, const struct sim_node *n)
@@ -81,9 +101,12 @@ static void judge(struct sim_world *w, const struct sim_node *n)
         readers += w->terminals.terminal[i].node == n->number;
     if (!n->running) {
         d->reads_before = reads;
+        d->counted_from = sim_now(w);
         d->told = false;
     }
-    if (!d->told && reads - d->reads_before > READS_UNTOLD * readers)
+    if (d->told || reads - d->reads_before <= READS_UNTOLD * readers)
+        return;
+    if (reads - d->reads_before > READS_UNTOLD * readers + count_broken_transfers(w))
         sim_violated(w, "damage-told", 0, "%s keeps reading a damaged content, without an event",
                      n->name);
 }

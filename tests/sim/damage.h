@@ -11,6 +11,8 @@
 struct sim_damage {
     const struct sim_entry *due; /* waits for its content; NULL: none does */
     struct sim_node *node;       /* whose disk is damaged; NULL: none is */
+    int64_t object;              /* the damaged one, by its id in the store */
+    int64_t counted_from;        /* the time of the damage, or of its process's start */
     uint64_t reads_before;       /* of the damaged octet, that its process has not made */
     bool told;                   /* by that process */
 };

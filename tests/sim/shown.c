@@ -33,12 +33,6 @@ static void keep_result(json_t *results, const struct store_track *record)
     json_array_append_new(results, result);
 }
 
-static void note_transfer(json_t *earlier_results)
-{
-    JSON_FOR(result, earlier_results)
-        json_object_set_new(result, "precedes-transfer", json_true());
-}
-
 static bool filter_record(void *ctx, const struct store_track *record)
 {
     const struct record_filter *filter = ctx;
@@ -47,8 +41,6 @@ static bool filter_record(void *ctx, const struct store_track *record)
         return false;
     if (filter->results && slice_has_prefix(record->action, "reported-"))
         keep_result(filter->results, record);
-    if (slice_eq(record->action, SLICE_LIT("transfer-out")))
-        note_transfer(filter->results);
     return filter->each(filter->ctx, record);
 }
 
@@ -88,7 +80,7 @@ static json_t *ask_for_status(struct sim_node *node, const struct sim_letter *le
                               struct record_filter filter)
 {
     const char *local_id = strrchr(letter->mts_id, ';') + 1;
-    json_t *body, *recipients;
+    json_t *body;
 
     active_filter = &filter;
     body = ask(node, control_delivery_status,
@@ -97,9 +89,7 @@ static json_t *ask_for_status(struct sim_node *node, const struct sim_letter *le
     /* If the handler reads its records in another way, that function must be wrapped instead. */
     if (!filter.was_used)
         abort();
-    recipients = json_incref(json_object_get(body, "recipients"));
-    json_decref(body);
-    return recipients;
+    return body;
 }
 
 json_t *sim_shown_status(struct sim_node *node, const struct sim_letter *letter,
@@ -117,9 +107,8 @@ json_t *sim_shown_final_status(struct sim_node *node, const struct sim_letter *l
 json_t *sim_shown_tracking(struct sim_node *node, const struct sim_letter *letter)
 {
     json_t *body = ask(node, control_track_messages, json_pack("{s:s}", "mts-id", letter->mts_id));
-    const json_t *message = json_array_get(json_object_get(body, "items"), 0);
-    json_t *recipients = json_incref(json_object_get(message, "recipients"));
+    json_t *message = json_incref(json_array_get(json_object_get(body, "items"), 0));
 
     json_decref(body);
-    return recipients;
+    return message;
 }

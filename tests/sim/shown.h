@@ -8,13 +8,13 @@
 
 #include "ledger.h"
 
-/* Returns the recipients in the answer of /v1/track/status, as it was when last_record had just
+/* Returns the answer of /v1/track/status, as it was when last_record had just
  * been stored. Returns NULL if the request fails. */
 json_t *sim_shown_status(struct sim_node *node, const struct sim_letter *letter,
                          int64_t last_record);
 /* The same for all records. Also appends to `results` the details of each record about a result in
- * a report, with the further members "record" (its number), "delivered" and "precedes-transfer". */
+ * a report, with the further members "record" (its number) and "delivered". */
 json_t *sim_shown_final_status(struct sim_node *node, const struct sim_letter *letter,
                                json_t *results);
-/* Returns the recipients in the answer of /v1/track/search, which x400ctl track prints, or NULL. */
+/* Returns the message in the answer of /v1/track/search, which x400ctl track prints, or NULL. */
 json_t *sim_shown_tracking(struct sim_node *node, const struct sim_letter *letter);

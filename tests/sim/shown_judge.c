@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The invariant true-outcome: the outcome that the originator's MTA shows for a recipient agrees
- * with what really happened, and is final as soon as a report on that recipient has arrived.
- * safe-to-resend is judged here too.
+/* The invariant true-outcome: what the originator's MTA shows for a letter and its recipients
+ * agrees with what really happened, and is final as soon as a report has arrived. safe-to-resend is
+ * judged here too.
  *
- * The truth comes from the ledger and the journal. The reports that had arrived are used only to
+ * The truth comes from the ledger and the journal. Each outcome is a claim about that truth, and
+ * the judge knows nothing of how an MTA computes it. The reports that had arrived are used only to
  * determine whether an outcome is due, and whether a wrong one has an excuse. */
 #include "shown.h"
 
 #include "base/json.h"
-#include "base/words.h"
 #include "cause.h"
 #include "deputies.h"
 #include "returns.h"
@@ -16,22 +16,16 @@
 
 #include <stdlib.h>
 
-enum outcome { OPEN, ARRIVED, FAILED };
-
 /* A result in a report that has reached the originator's MTA. */
 struct result {
     int64_t record; /* the number of its tracking record; 0 if the MTA has stored none */
     uint64_t report;
-    int address, intended;
-    int first_list;      /* in the report's expansion history */
-    int destination;     /* of a report that has no history */
+    int address, intended, first_list;
     int64_t number;      /* in the report */
     int64_t true_number; /* of the letter's recipient that has led to the result */
     bool is_delivery, is_handover;
     bool is_given_up; /* It has the reason transfer-failure. */
-    bool has_list_history;
     bool went_by_1984;
-    bool precedes_transfer; /* Its record comes before that of a confirmed transfer. */
 };
 
 /* A recipient of the letter, or another address that a report names. */
@@ -39,10 +33,12 @@ struct recipient {
     int address;
     int64_t number; /* 0 for another address */
     bool is_list;
-    bool has_it;               /* for a list: it was expanded */
-    bool has_it_here;          /* that happened at the originator's MTA */
-    bool namesake_has_it;      /* another recipient of the letter has led to the same mailbox */
-    bool was_stopped;          /* an MTA or an operator has given up a copy */
+    bool has_remote_list; /* it is or contains a list that another MTA has expanded */
+    bool was_accepted;    /* by a mailbox or a list, perhaps as another recipient's copy */
+    bool has_it;          /* for a list: a member has */
+    bool has_it_here;     /* at the originator's MTA, under this address */
+    bool was_stopped; /* an MTA or an operator has given up a copy, or one that a local list made */
+    bool has_stopped_member;
     bool is_user_told;         /* the originator's mailbox has a report */
     bool excused[SIM_EXCUSES]; /* Each excuse is counted once, however often it is needed. */
 };
@@ -58,6 +54,7 @@ struct case_ {
     size_t result_count;
     size_t arrived; /* how many of the results had arrived at the moment that is being judged */
     bool is_end;
+    bool is_excused; /* a recipient in the answer that is being judged */
 };
 
 #define ARRIVED_RESULTS(result, c)                                                                 \
@@ -69,6 +66,26 @@ static bool is_named(const struct case_ *c, int address)
 }
 
 /* ---- what really happened -------------------------------------------------------------------- */
+
+/* Returns the address, and all members that it has if it is a list of x400d. */
+static struct sim_reach reach_of(const struct case_ *c, int address)
+{
+    struct sim_entry letter = *c->letter->entry;
+
+    letter.to[0] = address;
+    letter.to_count = 1;
+    return sim_lists_reach(c->world->plan, &letter, NULL, NULL);
+}
+
+static int last_address_of(const struct case_ *c, int address)
+{
+    return sim_deputies_lead(c->world->plan, c->letter->entry, address).to;
+}
+
+static bool is_local(const struct case_ *c, const struct recipient *r)
+{
+    return r->address / 100 == c->node->number;
+}
 
 static bool is_list(const struct case_ *c, int address)
 {
@@ -99,10 +116,11 @@ static void read_journal(const struct case_ *c, struct recipient *r)
         /* With a stored answer, that MTA would have discarded the next copy as a duplicate. */
         if (n->seen == SIM_GIVEN_UP && n->node == node_in_doubt && !n->is_in_doubt)
             node_in_doubt = 0;
-        if (n->seen == SIM_EXPANDED || n->seen == SIM_SERVED)
-            r->has_it_here |= n->node == c->node->number && !n->is_in_doubt;
+        r->has_it_here |= n->seen == SIM_SERVED && n->node == c->node->number && !n->is_in_doubt;
+        r->has_remote_list |= n->seen == SIM_EXPANDED && n->node != c->node->number;
     }
     r->has_it |= node_in_doubt != 0;
+    r->was_accepted = r->has_it;
 }
 
 static struct recipient truth_by_address(const struct case_ *c, int address)
@@ -116,6 +134,27 @@ static struct recipient truth_by_address(const struct case_ *c, int address)
     return r;
 }
 
+/* A list that has accepted the letter has reached only those members who have it. */
+static struct recipient truth_with_members(const struct case_ *c, int address)
+{
+    const struct sim_reach reach = reach_of(c, address);
+    struct recipient r = truth_by_address(c, address);
+
+    if (!reach.lists || !r.was_accepted || sim_get(c->letter->entry, "probe"))
+        return r;
+    r.has_it = false;
+    for (unsigned i = 1; i < reach.count; i++) {
+        const struct recipient member = truth_by_address(c, reach.to[i]);
+        const struct recipient deputy = truth_by_address(c, last_address_of(c, reach.to[i]));
+
+        r.has_it |= (member.has_it && !member.is_list) || (deputy.has_it && !deputy.is_list);
+        r.has_stopped_member |= member.was_stopped || deputy.was_stopped;
+        r.has_remote_list |= member.has_remote_list;
+    }
+    r.was_stopped |= r.has_stopped_member && is_local(c, &r);
+    return r;
+}
+
 static struct recipient truth_by_position(const struct case_ *c, unsigned i)
 {
     const struct sim_fate *fate = &c->letter->fate[i];
@@ -126,12 +165,10 @@ static struct recipient truth_by_position(const struct case_ *c, unsigned i)
     r.was_stopped = c->letter->steered[i].deleted || c->letter->steered[i].returned;
     r.is_user_told = !r.is_list && (fate->reported_delivered || fate->reported_failed);
     read_journal(c, &r);
+    r.has_remote_list |= r.has_it && sim_robot_has_list(address);
+    /* Each list of a robot has a member that fails, and so has the team. */
+    r.has_stopped_member = r.is_list;
     return r;
-}
-
-static int last_address_of(const struct case_ *c, const struct recipient *r)
-{
-    return sim_deputies_lead(c->world->plan, c->letter->entry, r->address).to;
 }
 
 /* An outcome belongs to an address. Recipients that are redirected to the same address are
@@ -142,12 +179,12 @@ static void join_namesakes(struct case_ *c)
     int last[SIM_TO];
 
     for (unsigned i = 0; i < count; i++)
-        last[i] = last_address_of(c, &c->recipient[i]);
+        last[i] = last_address_of(c, c->recipient[i].address);
     for (unsigned i = 0; i < count; i++) {
         for (unsigned k = 0; k < count; k++) {
             if (last[k] != last[i])
                 continue;
-            c->recipient[i].namesake_has_it |= c->recipient[k].has_it;
+            c->recipient[i].was_accepted |= c->recipient[k].was_accepted;
             c->recipient[i].was_stopped |= c->recipient[k].was_stopped;
         }
     }
@@ -176,13 +213,10 @@ static void add_recorded_result(struct case_ *c, const json_t *detail)
                       .address = address_in(detail, "address"),
                       .intended = address_in(detail, "intended"),
                       .first_list = address_in(detail, "via-list"),
-                      .destination = address_in(detail, "destination"),
                       .number = x4_json_int(detail, "recipient"),
                       .true_number = x4_json_int(detail, "recipient"),
                       .is_delivery = x4_json_flag(detail, "delivered"),
                       .is_given_up = x4_json_text_is(detail, "reason", "transfer-failure"),
-                      .has_list_history = x4_json_flag(detail, "list-member"),
-                      .precedes_transfer = x4_json_flag(detail, "precedes-transfer"),
                   });
 }
 
@@ -215,199 +249,51 @@ static bool is_about(const struct result *result, const struct recipient *r)
     return result->true_number == r->number && (!r->is_list || result->address == r->address);
 }
 
-static bool names(const struct result *result, const struct recipient *r)
-{
-    return result->address == r->address || result->intended == r->address;
-}
+enum wanted { FINAL_RESULT, FINAL_RESULT_BY_NAME, DELIVERY, FAILURE, HANDOVER };
 
-static bool is_outcome_due(const struct case_ *c, const struct recipient *r)
+static bool has_report(const struct case_ *c, const struct recipient *r, enum wanted wanted)
 {
     ARRIVED_RESULTS(result, c)
     {
-        if (is_about(result, r) && !result->is_handover)
+        const bool names_it = result->address == r->address || result->intended == r->address;
+        const bool is_wanted[] = {
+            [FINAL_RESULT] = !result->is_handover,
+            [FINAL_RESULT_BY_NAME] = !result->is_handover && names_it,
+            [DELIVERY] = !result->is_handover && result->is_delivery,
+            [FAILURE] = !result->is_delivery,
+            [HANDOVER] = result->is_handover,
+        };
+
+        if (is_about(result, r) && is_wanted[wanted])
             return true;
     }
-    return c->is_end && r->is_user_told;
+    return false;
 }
 
-/* ---- what no MTA could decide ---------------------------------------------------------------- */
-
-static bool went_by_1984(const struct case_ *c, const struct result *result)
-{
-    return result->went_by_1984 || sim_went_by_1984(c->world, result->report, false);
-}
+/* ---- what no MTA could know ------------------------------------------------------------------ */
 
 /* One copy was given up and another has arrived, but only the failure is known here. An MTA knows
- * of its own deliveries without a report. It does not know whether its list has reached anybody. */
+ * of its own deliveries without a report. */
 static bool is_delivery_unreported(const struct case_ *c, const struct recipient *r)
 {
-    if (c->is_end && r->has_it_here && !r->is_list && last_address_of(c, r) == r->address)
+    if (c->is_end && r->has_it_here && last_address_of(c, r->address) == r->address)
         return false;
-    ARRIVED_RESULTS(result, c)
-    {
-        if (is_about(result, r) && result->is_delivery && !result->is_handover)
-            return false;
-    }
-    return r->was_stopped;
+    return r->was_stopped && !has_report(c, r, DELIVERY);
 }
 
-/* Returns true if another MTA than the originator's redirects `from` to the recipient. */
-static bool is_redirected_elsewhere(const struct case_ *c, int from, const struct recipient *r)
-{
-    return from != r->address && from / 100 != c->node->number &&
-           sim_deputies_lead(c->world->plan, c->letter->entry, from).to == r->address;
-}
-
-/* Returns true if another MTA has made a further copy for the recipient, for a list or a
- * redirection. */
-static bool was_addressed_elsewhere(const struct case_ *c, const struct recipient *r)
-{
-    for (unsigned i = 0; i < c->letter->entry->to_count; i++) {
-        if (is_redirected_elsewhere(c, c->letter->entry->to[i], r))
-            return true;
-    }
-    SIM_NOTES(n, c->world)
-    {
-        const struct sim_entry *list;
-
-        if (n->seen != SIM_EXPANDED || n->id != c->id)
-            continue;
-        list = sim_list_of(c->world->plan, n->address);
-        for (unsigned i = 0; list && i < list->to_count; i++) {
-            if (list->to[i] == r->address && n->node != c->node->number)
-                return true;
-            if (is_redirected_elsewhere(c, list->to[i], r))
-                return true;
-        }
-    }
-    return false;
-}
-
-/* Returns true if the originator's MTA has received a copy for the recipient from a peer. */
-static bool has_come_back_for(const struct case_ *c, const struct recipient *r)
-{
-    SIM_NOTES(n, c->world)
-    {
-        const bool is_reception = n->seen == SIM_ARRIVED && n->peer && !n->is_in_doubt;
-
-        if (is_reception && n->id == c->id && n->node == c->node->number &&
-            n->address == r->address)
-            return true;
-    }
-    return false;
-}
-
-/* The MTA that refused one copy cannot have known of the other. */
-static bool has_had_two_copies(const struct case_ *c, const struct recipient *r)
-{
-    if (c->is_end && has_come_back_for(c, r))
-        return false;
-    if (c->has_lists && was_addressed_elsewhere(c, r))
-        return true;
-    SIM_NOTES(n, c->world)
-    {
-        if (n->seen == SIM_TAKEN_UP && n->id == c->id)
-            return true;
-    }
-    /* Without its history, the failure of a list's copy looks like that of the recipient's own. */
-    if (c->has_lists && sim_went_by_1984(c->world, c->id, true))
-        return true;
-    return sim_has_second_copy(c->world, c->id);
-}
-
-/* The recipient's mail bounces behind a gateway, but the bounce has not arrived. */
-static bool is_only_handover_known(const struct case_ *c, const struct recipient *r)
-{
-    bool is_handed_over = false, has_bounced = false;
-
-    ARRIVED_RESULTS(result, c)
-    {
-        if (!is_about(result, r))
-            continue;
-        is_handed_over |= result->is_handover;
-        has_bounced |= !result->is_delivery;
-    }
-    return is_handed_over && !has_bounced;
-}
-
-/* Returns true if the originator's MTA has itself sent a copy to this address, for a list or as a
- * deputy. */
-static bool was_addressed_here(const struct case_ *c, int address)
-{
-    const int member = sim_absent_member(c->world->plan, address);
-
-    if (member != address && member / 100 == c->node->number)
-        return true;
-    SIM_NOTES(n, c->world)
-    {
-        const struct sim_entry *list;
-
-        if (n->seen != SIM_EXPANDED || n->id != c->id || n->node != c->node->number)
-            continue;
-        list = sim_list_of(c->world->plan, n->address);
-        if (list && sim_is_among(member, list->to, list->to_count))
-            return true;
-    }
-    return false;
-}
-
-/* An address or a history outranks the number, which another MTA may have changed. */
-static bool points_elsewhere(const struct case_ *c, const struct result *result,
-                             const struct recipient *list)
-{
-    if (result->first_list)
-        return result->first_list != list->address;
-    /* The intended recipient may be one that the MTA has relayed when the letter came back. */
-    if (result->intended && sim_arrivals(c->world, c->id, c->node->number) > 1)
-        return true;
-    return result->number != list->number || is_named(c, result->address) ||
-           was_addressed_here(c, result->address);
-}
-
-/* Only a member's report goes to a recipient, who is the list or its owner. A report can arrive
- * twice: on its way to a list, and again with that list's mark. */
-static bool is_known_to_be_about_member(const struct case_ *c, uint64_t report)
-{
-    const int64_t originator = c->node->number * 100 + sim_get(c->letter->entry, "from");
-
-    ARRIVED_RESULTS(result, c)
-    {
-        const bool is_for_recipient =
-            is_named(c, result->destination) && result->destination != originator;
-
-        if (result->report == report && (result->has_list_history || is_for_recipient))
-            return true;
-    }
-    return false;
-}
-
-/* All that is known of a list is the failure of one address, with the number of the list. The
- * report on an alias looks the same. */
+/* Without their histories, the reports on a list's members look like reports on an alias. */
 static bool is_list_like_an_alias(const struct case_ *c, const struct recipient *list)
 {
-    const struct result *failure = NULL;
-    int member = 0; /* the address of the reports that can only be about this list */
+    bool is_history_lost = sim_went_by_1984(c->world, c->id, true);
 
-    if (!list->is_list || list->has_it_here)
-        return false;
     ARRIVED_RESULTS(result, c)
     {
-        if (result->address == list->address)
+        if (result->address == list->address || result->first_list == list->address)
             return false;
-        if (result->destination == list->address && result->number == list->number)
-            return false;
-        /* The number of a known member identifies no list, and does not look like an alias. */
-        if (!result->first_list && is_known_to_be_about_member(c, result->report))
-            continue;
-        if (result->number == list->number && !result->is_delivery && !result->has_list_history)
-            failure = result;
-        if (points_elsewhere(c, result, list))
-            continue;
-        if (result != failure || (member && member != result->address))
-            return false;
-        member = result->address;
+        is_history_lost |=
+            result->went_by_1984 || sim_went_by_1984(c->world, result->report, false);
     }
-    return failure && (went_by_1984(c, failure) || sim_went_by_1984(c->world, c->id, true));
+    return list->has_remote_list && is_history_lost;
 }
 
 /* A report has neither the address nor the number of the recipient that it is about. That misleads
@@ -433,123 +319,153 @@ static bool is_misnumbered(const struct case_ *c, const struct recipient *r)
     return is_affected;
 }
 
-/* Returns true if the originator's MTA still had the letter queued when the report came. */
-static bool was_still_queued(const struct case_ *c, const struct result *result)
+/* Returns true if another MTA's list or redirection leads to the recipient too. */
+static bool is_addressed_elsewhere(const struct case_ *c, const struct recipient *r)
 {
-    bool has_arrived = false;
+    const struct sim_reach all = sim_lists_reach(c->world->plan, c->letter->entry, NULL, NULL);
 
-    /* An arrival is logged only after its commit, so the events may be in the opposite order. */
-    if (result->precedes_transfer)
-        return true;
+    for (unsigned i = 0; i < all.count; i++) {
+        const struct sim_reach reach = reach_of(c, all.to[i]);
+
+        if (all.to[i] == r->address || all.to[i] / 100 == c->node->number)
+            continue;
+        for (unsigned k = 0; k < reach.count; k++) {
+            if (reach.to[k] == r->address || last_address_of(c, reach.to[k]) == r->address)
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the originator's MTA has received a copy for the recipient from a peer. */
+static bool has_come_back_for(const struct case_ *c, const struct recipient *r)
+{
     SIM_NOTES(n, c->world)
     {
-        const bool ends_item = n->seen == SIM_SENT || n->seen == SIM_GIVEN_UP;
+        const bool is_reception = n->seen == SIM_ARRIVED && n->peer && !n->is_in_doubt;
 
-        if (n->node != c->node->number)
-            continue;
-        has_arrived |= n->seen == SIM_ARRIVED && n->id == result->report;
-        if (has_arrived && ends_item && n->id == c->id)
-            return true;
-        if (has_arrived && n->seen == SIM_DELETED && n->serial == c->letter->serial)
+        if (is_reception && n->id == c->id && n->node == c->node->number &&
+            n->address == r->address)
             return true;
     }
     return false;
 }
 
-/* A report for another address has the number of a recipient who, for all that the MTA knows, has
- * not left it. A renumbered report on another recipient looks the same. */
-static bool is_alias_unconfirmed(const struct case_ *c, const struct recipient *r)
+/* A copy that the originator's own MTA has sent, or may have sent, is never an excuse. */
+static bool has_unseen_copy(const struct case_ *c, const struct recipient *r)
 {
-    ARRIVED_RESULTS(result, c)
-    {
-        if (is_about(result, r) && (names(result, r) || !was_still_queued(c, result)))
-            return false;
-    }
-    return c->letter->entry->to_count > 1 && !c->is_end;
-}
-
-/* Returns SIM_EXCUSES if there is none. */
-static enum sim_excuse find_excuse(const struct case_ *c, const struct recipient *r,
-                                   enum outcome shown)
-{
-    if (shown == FAILED && is_delivery_unreported(c, r))
-        return SIM_X_DELIVERY_UNREPORTED;
-    if (shown == FAILED && is_list_like_an_alias(c, r))
-        return SIM_X_LIST_LIKE_AN_ALIAS;
-    if (shown == ARRIVED && is_only_handover_known(c, r))
-        return SIM_X_HANDED_OVER;
-    if (shown == OPEN && is_alias_unconfirmed(c, r))
-        return SIM_X_ALIAS_UNCONFIRMED;
-    return is_misnumbered(c, r) ? SIM_X_RENUMBERED : SIM_EXCUSES;
+    if (c->is_end && has_come_back_for(c, r))
+        return false;
+    if (c->has_lists && is_addressed_elsewhere(c, r))
+        return true;
+    return sim_was_repeated_elsewhere(c->world, c->id, c->node->number);
 }
 
 /* ---- judging --------------------------------------------------------------------------------- */
 
-/* word is a status of /v1/track/status, or an outcome in tracking. */
-static enum outcome outcome_of(const char *word)
+static bool is_word(const char *word, const char *expected)
 {
-    if (words_index("missing|pending|relayed|on-its-way|held|sent", word) >= 0)
-        return OPEN;
-    return words_index("delivered|expanded", word) >= 0 ? ARRIVED : FAILED;
+    return strcmp(word, expected) == 0;
 }
 
-static bool is_true(const struct case_ *c, const struct recipient *r, enum outcome shown)
+static bool is_true(const struct case_ *c, const struct recipient *r, const char *word,
+                    bool is_handover)
 {
-    switch (shown) {
-    case ARRIVED: return r->has_it || r->namesake_has_it;
-    case FAILED: return !r->has_it;
-    default: return !is_outcome_due(c, r);
-    }
+    /* The delivery report of a list says nothing about the members that other MTAs serve. */
+    const bool awaits_members = r->is_list && is_local(c, r);
+
+    if (is_word(word, "not-delivered"))
+        return !r->has_it;
+    if (is_word(word, "member-failed"))
+        return r->was_accepted && r->has_stopped_member;
+    if (is_word(word, "delivered") && is_handover)
+        return has_report(c, r, HANDOVER) && !has_report(c, r, FAILURE);
+    if (is_word(word, "delivered"))
+        return r->was_accepted;
+    if (is_word(word, "pending"))
+        return !c->is_end && (awaits_members || !has_report(c, r, FINAL_RESULT_BY_NAME));
+    if (is_word(word, "sent") && awaits_members)
+        return r->was_accepted;
+    return !has_report(c, r, FINAL_RESULT) && !(c->is_end && r->is_user_told);
 }
 
-static void use_excuse(const struct case_ *c, struct recipient *r, enum sim_excuse excuse)
+static void use_excuse(struct case_ *c, struct recipient *r, enum sim_excuse excuse)
 {
+    c->is_excused = true;
     if (!r->excused[excuse])
         r->excused[excuse] = sim_excuse(c->world, excuse, c->letter->serial);
 }
 
-static void judge(const struct case_ *c, struct recipient *r, const char *view, const char *word)
+static void judge(struct case_ *c, struct recipient *r, const json_t *row, const char *member)
 {
-    const enum outcome shown = outcome_of(word);
-    enum sim_excuse excuse;
+    const char *word = x4_json_text_or(row, member, "missing");
+    const bool shows_failure = is_word(word, "not-delivered");
 
-    if (is_true(c, r, shown))
+    if (is_true(c, r, word, x4_json_flag(row, "handover")))
         return;
-    excuse = find_excuse(c, r, shown);
-    if (excuse == SIM_EXCUSES)
-        sim_violated(c->world, "true-outcome", c->letter->serial,
-                     "recipient %d %s, but %s says \"%s\" after %zu of %zu reported results",
-                     r->address, r->has_it ? "has it" : "does not have it", view, word, c->arrived,
-                     c->result_count);
+    if (shows_failure && is_list_like_an_alias(c, r))
+        use_excuse(c, r, SIM_X_LIST_LIKE_AN_ALIAS);
+    else if (shows_failure && is_delivery_unreported(c, r))
+        use_excuse(c, r, SIM_X_DELIVERY_UNREPORTED);
+    else if (is_misnumbered(c, r))
+        use_excuse(c, r, SIM_X_RENUMBERED);
     else
-        use_excuse(c, r, excuse);
+        sim_violated(c->world, "true-outcome", c->letter->serial,
+                     "recipient %d %s, but its %s is \"%s\" after %zu of %zu reported results",
+                     r->address, r->has_it ? "has it" : "does not have it", member, word,
+                     c->arrived, c->result_count);
 }
 
 /* A program that resends on this word makes a duplicate if the recipient has the letter. */
-static void judge_resend_safe(const struct case_ *c, struct recipient *r)
+static void judge_resend_safe(struct case_ *c, struct recipient *r)
 {
     if (!r->has_it)
         return;
-    if (!is_delivery_unreported(c, r) || !has_had_two_copies(c, r))
-        sim_violated(c->world, "safe-to-resend", c->letter->serial,
-                     "recipient %d has it, but the status says \"resend-safe\" after %zu of %zu "
-                     "reported results",
-                     r->address, c->arrived, c->result_count);
-    else
+    if (is_delivery_unreported(c, r) && has_unseen_copy(c, r))
         use_excuse(c, r, SIM_X_DELIVERY_UNREPORTED);
+    else
+        sim_violated(
+            c->world, "safe-to-resend", c->letter->serial,
+            "recipient %d has it, but is \"resend-safe\" after %zu of %zu reported results",
+            r->address, c->arrived, c->result_count);
 }
 
-/* Takes ownership of shown. */
-static void judge_status(struct case_ *c, json_t *shown)
+/* The letter as a whole has arrived if all its recipients have accepted it, or it was handed over
+ * for them. It has reached nobody if none has it. */
+static void judge_whole_letter(const struct case_ *c, const char *word)
 {
-    for (unsigned i = 0; i < c->letter->entry->to_count; i++) {
-        const json_t *row = json_array_get(shown, i);
+    bool have_all_accepted = true, has_anybody = false, has_failure = false;
 
-        judge(c, &c->recipient[i], "the status", x4_json_text_or(row, "status", "missing"));
+    for (unsigned i = 0; i < c->letter->entry->to_count; i++) {
+        const struct recipient *r = &c->recipient[i];
+
+        have_all_accepted &= r->was_accepted || has_report(c, r, HANDOVER);
+        has_anybody |= r->has_it;
+        has_failure |= !r->has_it || r->was_stopped || r->has_stopped_member;
+    }
+    if (c->is_excused)
+        return;
+    if ((is_word(word, "delivered") && !have_all_accepted) ||
+        (is_word(word, "not-delivered") && has_anybody) ||
+        (is_word(word, "member-failed") && !has_failure) || (is_word(word, "pending") && c->is_end))
+        sim_violated(c->world, "true-outcome", c->letter->serial,
+                     "the letter is not \"%s\" after %zu of %zu reported results", word, c->arrived,
+                     c->result_count);
+}
+
+/* Takes ownership of status. */
+static void judge_status(struct case_ *c, json_t *status)
+{
+    c->is_excused = false;
+    for (unsigned i = 0; i < c->letter->entry->to_count; i++) {
+        const json_t *row = json_array_get(json_object_get(status, "recipients"), i);
+
+        judge(c, &c->recipient[i], row, "status");
         if (x4_json_flag(row, "resend-safe"))
             judge_resend_safe(c, &c->recipient[i]);
     }
-    json_decref(shown);
+    judge_whole_letter(c, x4_json_text_or(status, "status", "missing"));
+    json_decref(status);
 }
 
 /* The results of one report are stored together, so no user sees only some of them. */
@@ -563,18 +479,16 @@ static void judge_status_after_each_report(struct case_ *c)
     }
 }
 
-/* The recipient to whom a message was redirected has a row of its own. */
-static void judge_row(const struct case_ *c, struct recipient *r, const json_t *rows)
+static void judge_row(struct case_ *c, struct recipient *r, const json_t *message)
 {
-    const char *word = "missing";
+    const json_t *found = NULL;
 
-    JSON_FOR(row, rows) {
+    JSON_FOR(row, json_object_get(message, "recipients")) {
         if (address_in(row, "address") == r->address ||
             (!r->number && address_in(row, "reported-for") == r->address))
-            word = x4_json_text_or(row, "outcome", word);
+            found = row;
     }
-    if (strcmp(word, "redirected") != 0)
-        judge(c, r, "tracking", word);
+    judge(c, r, found, "outcome");
 }
 
 static bool is_first_on_its_address(const struct case_ *c, const struct result *result)
@@ -589,10 +503,11 @@ static bool is_first_on_its_address(const struct case_ *c, const struct result *
 /* Tracking also shows the members of lists, and names the target in the row of an alias. */
 static void judge_tracking(struct case_ *c)
 {
-    json_t *rows = sim_shown_tracking(c->node, c->letter);
+    json_t *message = sim_shown_tracking(c->node, c->letter);
 
     for (unsigned i = 0; i < c->letter->entry->to_count; i++)
-        judge_row(c, &c->recipient[i], rows);
+        judge_row(c, &c->recipient[i], message);
+    judge_whole_letter(c, x4_json_text_or(message, "outcome", "missing"));
     ARRIVED_RESULTS(result, c)
     {
         struct recipient other = {.address = result->address};
@@ -600,14 +515,14 @@ static void judge_tracking(struct case_ *c)
         if (is_named(c, other.address) || !is_first_on_its_address(c, result))
             continue;
         if (c->has_lists)
-            other = truth_by_address(c, other.address);
+            other = truth_with_members(c, other.address);
         else if (sim_robot_reports_on(other.address))
-            other.has_it = !sim_robot_bounces(other.address);
+            other.has_it = other.was_accepted = !sim_robot_bounces(other.address);
         else
             continue;
-        judge_row(c, &other, rows);
+        judge_row(c, &other, message);
     }
-    json_decref(rows);
+    json_decref(message);
 }
 
 static void judge_letter(struct sim_node *node, const struct sim_letter *letter)
@@ -620,7 +535,7 @@ static void judge_letter(struct sim_node *node, const struct sim_letter *letter)
     c.has_lists = sim_lists_reach(w->plan, letter->entry, NULL, NULL).lists > 0;
     for (unsigned i = 0; i < letter->entry->to_count; i++) {
         c.recipient[i] =
-            c.has_lists ? truth_by_address(&c, letter->entry->to[i]) : truth_by_position(&c, i);
+            c.has_lists ? truth_with_members(&c, letter->entry->to[i]) : truth_by_position(&c, i);
         c.recipient[i].number = i + 1;
     }
     join_namesakes(&c);
