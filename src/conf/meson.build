@@ -22,7 +22,7 @@ lib_conf = static_library('conf',
    'sheet/addresses.c', 'sheet/aliases.c', 'sheet/attributes.c', 'sheet/cells.c', 'sheet/columns.c',
    'sheet/export.c', 'sheet/import.c', 'sheet/internet.c', 'sheet/parties.c', 'sheet/rows.c', 'sheet/amc.c',
    'sheet/source.c', 'sheet/source_addresses.c', 'sheet/lost_addresses.c', 'sheet/new_keys.c',
-   'sheet/withheld.c'],
+   'sheet/summary.c', 'sheet/withheld.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_api, dep_lib_filter, dep_lib_oraddr, dep_lib_mts, dep_lib_route, dep_lib_mixer_address, dep_lib_amhs_address, dep_lib_clock, dep_yaml, dep_jansson])
 dep_lib_conf = declare_dependency(link_with: lib_conf, include_directories: src_inc,

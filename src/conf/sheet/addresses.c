@@ -186,6 +186,37 @@ static json_t *or_address_of(struct import *im, const struct row *row, const cha
     return same ? json_incref(same) : import_or_address(im, text);
 }
 
+/* Exchange gives every recipient an address of each installed type, so the report names the type,
+ * and need not list all addresses. */
+static void report_other_type(struct import *im, struct slice type, const char *address)
+{
+    char text[TYPE_MAX + 64];
+
+    if (!im->header.is_exchange) {
+        snprintf(text, sizeof(text), "%.*s", SLICE_ARG(type));
+        import_report_ignored(im, "Addresses of these types are ignored", text);
+        return;
+    }
+    snprintf(text, sizeof(text), "%.*s addresses are not supported, so all of them are ignored",
+             SLICE_ARG(type));
+    import_report_ignored(im, text, address);
+}
+
+void import_report_skipped_addresses(struct import *im, const struct row *row)
+{
+    static const enum sheet_role roles[] = {SHEET_ADDRESSES, SHEET_SECONDARY};
+
+    for (size_t i = 0; im->header.is_exchange && i < sizeof(roles) / sizeof(*roles); i++) {
+        const char *cell = row_text(im, row, roles[i]), *address;
+        struct sheet_values values =
+            sheet_values_of(cell_clears_attribute(cell) ? NULL : cell, false);
+
+        while ((address = import_next_value(im, &values)) != NULL)
+            import_report_lost(im, "These addresses belong to skipped rows, and will get no mail",
+                               address);
+    }
+}
+
 static void read_column(struct import *im, const struct row *row, enum sheet_role role,
                         struct found found[OTHER])
 {
@@ -193,7 +224,6 @@ static void read_column(struct import *im, const struct row *row, enum sheet_rol
     const char *cell = row_cell(im, row, column), *address;
     struct sheet_values values = sheet_values_of(cell, !im->header.is_exchange);
     const size_t errors = im->errors->count;
-    char name[TYPE_MAX + 1];
 
     if (cell_clears_attribute(cell)) {
         found[X400].replaces |= role == SHEET_ADDRESSES && !im->source;
@@ -210,8 +240,7 @@ static void read_column(struct import *im, const struct row *row, enum sheet_rol
             break;
         }
         if (kind == OTHER) {
-            snprintf(name, sizeof(name), "%.*s", SLICE_ARG(type));
-            import_report_ignored(im, "Addresses of these types are ignored", name);
+            report_other_type(im, type, address);
             continue;
         }
         found[kind].replaces |= role != SHEET_SECONDARY && role != SHEET_TARGET;
@@ -231,6 +260,8 @@ static void read_column(struct import *im, const struct row *row, enum sheet_rol
 static void leave_out(struct import *im, struct row *row, const char *sentence)
 {
     import_report_ignored(im, sentence, row->name);
+    if (!row->old)
+        import_report_skipped_addresses(im, row);
     json_object_del(im->objects, row->dn);
     row->json = NULL;
     row->action = row->old ? ROW_UNUSED : ROW_LEFT_OUT;
@@ -374,17 +405,19 @@ static void keep_internet_addresses(struct import *im, struct row *row, struct f
     if (!found->replaces && !json_array_size(found->list))
         return;
     if (!im->aliases.gateway) {
-        if (json_array_size(found->list))
+        if (json_array_size(found->list) && !im->header.is_exchange)
             import_report_ignored(im, NO_GATEWAY "addresses of this type are ignored", "SMTP");
+        for (size_t i = 0; im->header.is_exchange && i < json_array_size(found->list); i++)
+            import_report_ignored(im, NO_GATEWAY "all SMTP addresses are ignored",
+                                  json_string_value(json_array_get(found->list, i)));
         return;
     }
     if (!im->source && !json_array_size(json_object_get(row->json, "addresses"))) {
-        if (json_array_size(found->list))
-            import_report_ignored(
-                im,
-                "Additional Internet addresses are ignored for these contacts because "
-                "they have no local O/R address",
-                row->name);
+        for (size_t i = 0; i < json_array_size(found->list); i++)
+            import_report_lost(im,
+                               "These Internet addresses are ignored because their contacts have "
+                               "no local O/R address",
+                               json_string_value(json_array_get(found->list, i)));
         return;
     }
     if (!found->replaces) {

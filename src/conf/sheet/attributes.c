@@ -184,13 +184,17 @@ static void give_display_name(struct import *im, struct row *row)
 }
 
 /* One sheet has the columns of all classes. Members of something that is no list are surely a
- * mistake, but Exchange has limits and restrictions for custom recipients too. */
+ * mistake, but Exchange uses that cell for memberships (parties.c). It also has limits and
+ * restrictions for custom recipients. */
 static void pass_over(struct import *im, const struct row *row, const struct sheet_column *column)
 {
     const char *cell = row_cell(im, row, column);
+    const bool is_members = strcmp(column->attribute, "members") == 0;
     char sentence[64];
 
-    if (strcmp(column->attribute, "members") == 0 && !cell_clears_attribute(cell)) {
+    if (is_members && im->header.is_exchange)
+        return;
+    if (is_members && !cell_clears_attribute(cell)) {
         import_refuse(im, row, column, "%s is a %s; only lists can have members", row->name,
                       row->class_->name);
     } else if (words_index("0|false|no|~DEL", cell) < 0) {

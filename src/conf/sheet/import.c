@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs the steps of an import (import.h), applies the objects that they have made, and tells the
- * outcome in the terms of the sheet: errors by row and column, what was not taken, and a summary in
- * place of a difference that nobody could read. */
+ * outcome in the terms of the sheet: errors by row and column, and what was not taken. */
 #include "conf/sheet/import.h"
 
 #include "base/ascii.h"
@@ -141,11 +140,11 @@ static json_t *sentence_of(const char *beginning, json_t *things)
 }
 
 static void append_sentences(struct import *im, json_t *sentences, const char *beginning,
-                             json_t *things)
+                             json_t *things, bool names_all)
 {
     for (void *next = json_object_iter(things); next;) {
-        import_append(im, sentences, sentence_from(beginning, things, &next, !im->names_all));
-        if (!im->names_all)
+        import_append(im, sentences, sentence_from(beginning, things, &next, !names_all));
+        if (!names_all)
             return;
     }
 }
@@ -192,7 +191,7 @@ static json_t *remarks_of(struct import *im)
     append_sentences(im, remarks,
                      "These addresses are generated from the login name because the personal name "
                      "is too long, is not in Latin script, or is already in use",
-                     im->by_login);
+                     im->by_login, im->names_all);
     if (json_object_size(im->other_domains))
         import_append(
             im, remarks,
@@ -218,7 +217,9 @@ static json_t *report_of(struct import *im)
     json_t *sentences = json_array();
 
     JSON_FOR_MEMBER(beginning, things, im->not_taken)
-        append_sentences(im, sentences, beginning, things);
+        append_sentences(im, sentences, beginning, things, im->names_all);
+    JSON_FOR_MEMBER(beginning, addresses, im->lost)
+        append_sentences(im, sentences, beginning, addresses, true);
     return json_pack("{s:s, s:I, s:o, s:o, s:o*, s:o*, s:o*}", "site", im->naming.site->dn, "rows",
                      (json_int_t)im->count, "not-taken", sentences, "remarks", remarks_of(im),
                      "left-out", reasons_of(im, im->left_out), "withheld",
@@ -263,56 +264,6 @@ static json_t *assumption_of(struct slice text)
                     words);
     json_decref(words);
     return sentence;
-}
-
-/* Returns the text that precedes an item in a list such as "; a, b and c". */
-static const char *list_separator(size_t index, size_t count)
-{
-    if (index == 0)
-        return "; ";
-    return index + 1 < count ? ", " : " and ";
-}
-
-void sheet_summary(const struct conf_diff *diff, struct buf *out)
-{
-    enum { KINDS = 5 };
-    static const struct {
-        enum conf_class_id id;
-        const char *one, *many;
-    } kinds[KINDS] = {{CONF_MAILBOX, "mailbox", "mailboxes"},
-                      {CONF_LIST, "list", "lists"},
-                      {CONF_CONTACT, "contact", "contacts"},
-                      {CONF_ACCOUNT, "account", "accounts"},
-                      {CONF_ALIAS, "Internet address", "Internet addresses"}};
-    const size_t start = out->len;
-
-    for (enum directory_change c = DIRECTORY_ADDED; c <= DIRECTORY_REMOVED; c++) {
-        size_t counts[KINDS] = {0};
-        size_t changed_kinds = 0;
-        size_t printed = 0;
-
-        for (size_t i = 0; i < diff->count; i++) {
-            for (size_t k = 0; k < KINDS && diff->items[i].change == c; k++) {
-                if (diff->items[i].class_->id != kinds[k].id)
-                    continue;
-                if (counts[k] == 0)
-                    changed_kinds++;
-                counts[k]++;
-            }
-        }
-        for (size_t k = 0; k < KINDS; k++) {
-            if (!counts[k])
-                continue;
-            if (out->len > start)
-                buf_text(out, list_separator(printed, changed_kinds));
-            buf_printf(out, "%zu %s", counts[k], counts[k] == 1 ? kinds[k].one : kinds[k].many);
-            printed++;
-            if (printed == changed_kinds)
-                buf_printf(out, " %s", directory_change_names[c]);
-        }
-    }
-    if (out->len == start)
-        buf_text(out, "nothing to change");
 }
 
 /* ---- the steps ------------------------------------------------------------------------------- */
@@ -472,7 +423,7 @@ static int apply_objects(struct import *im, struct sheet_import *import)
 static int import_text(struct import *im, struct slice text, struct sheet_import *import)
 {
     im->failed = sheet_aliases_init(&im->aliases, im->from, im->naming.site) || !im->by_name ||
-                 !im->by_internet || !im->keys || !im->objects || !im->not_taken ||
+                 !im->by_internet || !im->keys || !im->objects || !im->not_taken || !im->lost ||
                  !im->other_domains;
     if (!im->failed)
         read_sheet(im, text);
@@ -503,6 +454,7 @@ static void import_free(struct import *im)
     json_decref(im->by_login);
     json_decref(im->objects);
     json_decref(im->not_taken);
+    json_decref(im->lost);
     json_decref(im->sample);
     json_decref(im->other_domains);
     sheet_aliases_free(&im->aliases);
@@ -521,6 +473,7 @@ static int attempt(const struct directory *from, struct sheet_import *import, js
                         .keys = json_object(),
                         .objects = json_object(),
                         .not_taken = json_object(),
+                        .lost = json_object(),
                         .other_domains = json_object(),
                         .source = import->source,
                         .header.has_source = import->source != NULL,

@@ -56,6 +56,7 @@ struct import {
     json_t *keys;      /* cache for address comparisons: {O/R address: key} */
     json_t *objects;   /* the objects to apply, in configuration document format */
     json_t *not_taken; /* ignored input, for the report: {message: {item: true}} */
+    json_t *lost;      /* addresses that will get no mail, like not_taken; always listed in full */
     json_t *sample;    /* example of generated addresses, preferably for a name with accents */
     /* set of the domains of new aliases that are outside the gateway's domain */
     json_t *other_domains;
@@ -86,6 +87,8 @@ bool import_make_dn(struct import *im, struct row *row, const struct sheet_colum
 void import_attributes(struct import *im, struct row *row);
 /* addresses.c: sets O/R addresses and a contact's target, and collects the Internet addresses. */
 void import_addresses(struct import *im, struct row *row);
+/* Reports the addresses of a row of an Exchange export that is skipped. */
+void import_report_skipped_addresses(struct import *im, const struct row *row);
 struct conf_person row_person(const struct import *im, const struct row *row);
 /* Records generated addresses as a candidate for the example in the report. */
 void import_note_sample(struct import *im, json_t *addresses);
@@ -174,6 +177,9 @@ void import_locate_errors(struct import *im, size_t since, const struct row *row
                           const struct sheet_column *column);
 /* Reports ignored input: lists `what` after `sentence` in the report, without duplicates. */
 void import_report_ignored(struct import *im, const char *sentence, const char *what);
+/* Like import_report_ignored(), for an address of an Exchange export that will get no mail. The
+ * report lists all of these, because a migration must account for each. */
+void import_report_lost(struct import *im, const char *sentence, const char *address);
 /* Like json_object_set_new(), but sets im->failed on failure. */
 void import_set(struct import *im, json_t *object, const char *key, json_t *value);
 void import_append(struct import *im, json_t *array, json_t *value);

@@ -113,7 +113,7 @@ static void filter_contact_addresses(struct import *im, const struct row *row,
             continue;
         if (json_object_get(own_domains, key) && !slice_eq_nocase(domain, target_domain))
             continue;
-        import_report_ignored(
+        import_report_lost(
             im, "These contact addresses are ignored because they are in external domains",
             internet);
         json_array_remove(row->internet, i);

@@ -13,6 +13,8 @@
 
 #include <stdlib.h>
 
+#define INCLUDE_HIDDEN "export all containers, including hidden objects"
+
 /* ---- one party ------------------------------------------------------------------------------- */
 
 /* Exchange writes "Recipients/cn=ann", perhaps with containers in between or its site in front.
@@ -74,7 +76,12 @@ static void refuse_unknown(struct import *im, const struct row *row,
     const char *advice =
         class_ ? "; to create it, add a row with this name and 'list' in the class column" : "";
 
-    if (near)
+    if (!class_ && im->header.is_exchange)
+        import_refuse(im, row, column,
+                      "%s '%.100s' not found in the file or in the site; " INCLUDE_HIDDEN
+                      ", or remove it from this cell",
+                      kind, name);
+    else if (near)
         import_refuse(im, row, column,
                       "%s '%.100s' not found in the file or in the site; did you mean %s?", kind,
                       name, near);
@@ -338,9 +345,9 @@ static void remove_leavers(struct import *im, const struct conf_object *list)
 }
 
 /* Notes that a row joins the list of this name. joining is {DN of a list: [name]}. */
-static void join(struct import *im, const struct row *row, const char *item, json_t *joining)
+static void join(struct import *im, const struct row *row, const struct sheet_column *column,
+                 const char *item, json_t *joining)
 {
-    const struct sheet_column *column = sheet_column(&im->header, SHEET_MEMBER_OF, NULL);
     const char *name = short_name(im, item), *dn;
     const struct row *named = import_find_row(im, im->by_name, name);
     const struct conf_object *list = conf_find_in_site(im->from, im->naming.site->dn, name, NULL);
@@ -348,7 +355,12 @@ static void join(struct import *im, const struct row *row, const char *item, jso
 
     if (named && named->action == ROW_UNUSED)
         return;
-    if (!class_) {
+    if (!class_ && column->role != SHEET_MEMBER_OF) {
+        import_report_lost(im,
+                           "These lists have members in the file, but are missing from it, so they "
+                           "will get no mail; " INCLUDE_HIDDEN,
+                           name);
+    } else if (!class_) {
         refuse_unknown(im, row, column, name, conf_class(CONF_LIST));
     } else if (class_->id != CONF_LIST) {
         import_refuse(im, row, column, "%s is a %s, not a list", name, class_->name);
@@ -359,6 +371,37 @@ static void join(struct import *im, const struct row *row, const char *item, jso
         if (!json_object_get(joining, dn))
             import_set(im, joining, dn, json_array());
         import_append(im, json_object_get(joining, dn), json_string(conf_dn_leaf(row->dn)));
+    }
+}
+
+static void join_lists_in(struct import *im, const struct row *row,
+                          const struct sheet_column *column, json_t *joining)
+{
+    const char *cell = row_cell(im, row, column);
+    struct sheet_values values =
+        sheet_values_of(cell_clears_attribute(cell) ? NULL : cell, !im->header.is_exchange);
+
+    for (const char *item; (item = import_next_value(im, &values)) != NULL;)
+        join(im, row, column, item, joining);
+}
+
+/* For a mailbox or a custom recipient, Exchange writes its lists into the column "Members". */
+static void join_lists(struct import *im, const struct row *row, json_t *joining)
+{
+    join_lists_in(im, row, sheet_column(&im->header, SHEET_MEMBER_OF, NULL), joining);
+    if (im->header.is_exchange && row->class_->id != CONF_LIST)
+        join_lists_in(im, row, sheet_column(&im->header, SHEET_ATTRIBUTE, "members"), joining);
+}
+
+/* Exchange can hide the members of a list, and mail for an empty list bounces. */
+static void report_empty_lists(struct import *im)
+{
+    for (const struct row *row = im->rows; row < im->rows + im->count; row++) {
+        if (row->action != ROW_PUT || row->old || row->class_->id != CONF_LIST)
+            continue;
+        if (!json_array_size(json_object_get(json_object_get(im->objects, row->dn), "members")))
+            import_report_lost(im, "These lists have no members, so their mail will bounce",
+                               row->name);
     }
 }
 
@@ -402,15 +445,12 @@ void import_memberships(struct import *im)
 
     for (size_t i = 0; i < im->count; i++) {
         const struct row *row = &im->rows[i];
-        const char *cell = row->action == ROW_PUT ? row_text(im, row, SHEET_MEMBER_OF) : NULL;
-        struct sheet_values values =
-            sheet_values_of(cell_clears_attribute(cell) ? NULL : cell, !im->header.is_exchange);
 
         if (row->action == ROW_DELETE)
             import_set(im, deleted, row->dn, json_null());
         has_leavers |= leaves_all_lists(im, row);
-        for (const char *item; (item = import_next_value(im, &values)) != NULL;)
-            join(im, row, item, joining);
+        if (row->action == ROW_PUT)
+            join_lists(im, row, joining);
     }
     while (has_leavers &&
            (list = directory_next_within(im->from, im->naming.site, CONF_LIST, list)))
@@ -418,6 +458,8 @@ void import_memberships(struct import *im)
     json_object_foreach(joining, dn, names) add_members(im, dn, names);
     if (json_object_size(deleted))
         im->failed |= !conf_draft_removals(im->from, im->objects, deleted);
+    if (im->header.is_exchange)
+        report_empty_lists(im);
     json_decref(deleted);
     json_decref(joining);
 }

@@ -92,11 +92,22 @@ void import_refuse(struct import *im, const struct row *row, const struct sheet_
     conf_error_at(im->errors, row->number, column ? column->number : 0, "%s", text);
 }
 
+static void add_to_sentence(struct import *im, json_t *sentences, const char *sentence,
+                            const char *what)
+{
+    if (!json_object_get(sentences, sentence))
+        import_set(im, sentences, sentence, json_object());
+    import_set(im, json_object_get(sentences, sentence), what, json_true());
+}
+
 void import_report_ignored(struct import *im, const char *sentence, const char *what)
 {
-    if (!json_object_get(im->not_taken, sentence))
-        import_set(im, im->not_taken, sentence, json_object());
-    import_set(im, json_object_get(im->not_taken, sentence), what, json_true());
+    add_to_sentence(im, im->not_taken, sentence, what);
+}
+
+void import_report_lost(struct import *im, const char *sentence, const char *address)
+{
+    add_to_sentence(im, im->header.is_exchange ? im->lost : im->not_taken, sentence, address);
 }
 
 /* ---- what was probably meant ----------------------------------------------------------------- */
@@ -407,6 +418,8 @@ static void add_row(struct import *im, const struct row *read, size_t *capacity)
         import_set(im, im->objects, row->dn, row->json);
     } else if (row->action == ROW_DELETE) {
         import_set(im, im->objects, row->dn, json_null());
+    } else if (row->action == ROW_LEFT_OUT) {
+        import_report_skipped_addresses(im, row);
     }
 }
 

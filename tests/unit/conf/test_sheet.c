@@ -266,7 +266,7 @@ static void exports_of_exchange(void **state)
          "Remote,,,Carol,carol,Carol,,,SMTP:carol@example.org,"
          "SMTP:carol@example.org%X400:" X400 "s=Carol;\r\n"
          "Remote,,,Old,old,Old,,,MS:A/B/OLD\r\n"
-         "Public-Folder,,,News,news,News\r\n",
+         "Public-Folder,,,News,news,News,,,,SMTP:news@example.com\r\n",
          "added alias cy@example.com, internet-address: cy@example.com, or-address: "
          "G=Cy; S=Young" SPACE "\n"
          "added contact Carol, display-name: Carol, target: carol@example.org, addresses: "
@@ -276,10 +276,12 @@ static void exports_of_exchange(void **state)
          "\n"
          "These columns are ignored: Address, Hide from AB.\n"
          "Rows of these classes are skipped: Public-Folder.\n"
-         "Addresses of these types are ignored: CCMAIL, MS.\n"
+         "CCMAIL addresses are not supported, so all of them are ignored: Young, Cy at HQ.\n"
+         "MS addresses are not supported, so all of them are ignored: A/B%C.\n"
          "These contacts are skipped because they have neither an X.400 nor an Internet address: "
          "Old.\n"
-         "These lists are incomplete because some members are skipped: Team.\n"},
+         "These lists are incomplete because some members are skipped: Team.\n"
+         "These addresses belong to skipped rows, and will get no mail: SMTP:news@example.com.\n"},
         {"Obj-Class,Mode,Common-Name,Alternate Recipient,Deliver to both,Accept messages from,"
          "Accept messages from DL,Reject messages from DL,Incoming message size limit\n"
          "Mailbox,Modify,bob,/o=Old/ou=HQ/cn=Recipients/cn=ann,1,Recipients/cn=ann,"
@@ -306,7 +308,7 @@ static void exports_of_exchange(void **state)
          "row 5, column C (Directory Name): bob is a mailbox, and cannot become a list\n"
          "row 6, column A (Obj-Class): 'Mailbx' is not allowed; did you mean mailbox?\n"
          "row 7, column D (Members): mailbox, list or contact 'nobody' not found in the file or in "
-         "the site\n"
+         "the site; export all containers, including hidden objects, or remove it from this cell\n"
          "row 8, column E (Obj-Container): this row belongs to site Paris, but the import is for "
          "London\n"},
         {"Obj-Class,Directory Name,Members,Common-Name\n",
@@ -335,6 +337,36 @@ static void outsiders_keep_their_own_addresses(void **state)
          ALIAS("s@example.org", "sales") ADDED FOREIGN "e@example.org.\n"},
         {"name,target\nbob,b@example.org\n",
          "The target is ignored for these recipients because they are not contacts: bob.\n"},
+    };
+
+    (void)state;
+    check_all(examples, COUNT(examples), true);
+}
+
+static void memberships_and_losses_of_exchange(void **state)
+{
+    static const struct example examples[] = {
+        /* Except for a list, Members has the lists to which the recipient belongs. */
+        {"Obj-Class,Directory Name,E-mail Addresses,E-mail Address,Members\r\n"
+         "Mailbox,cy,X400:" X400 "s=cy;,,Recipients/cn=Team%Recipients/cn=Hidden\r\n"
+         "Remote,di,,SMTP:di@example.org,Recipients/cn=Team\r\n"
+         "Remote,fax,X400:" X400 "s=Fax;,FAX:123\r\n"
+         "dl,Team,X400:" X400 "s=Team;,,Recipients/cn=cy\r\n"
+         "dl,Empty,X400:" X400 "s=Empty;\r\n",
+         "added contact di, target: di@example.org\n"
+         "added list Empty, addresses: S=Empty" SPACE "\n"
+         "added list Team, addresses: S=Team" SPACE ", members: cy | di\n"
+         "added mailbox cy, addresses: S=cy" SPACE "\n"
+         "These contacts are skipped because they have neither an X.400 nor an Internet address: "
+         "fax.\n"
+         "These addresses belong to skipped rows, and will get no mail: X400:" X400 "s=Fax;.\n"
+         "These lists have members in the file, but are missing from it, so they will get no mail; "
+         "export all containers, including hidden objects: Hidden.\n"
+         "These lists have no members, so their mail will bounce: Empty.\n"},
+        {"Obj-Class,Directory Name,Members\r\ndl,Team,Recipients/cn=secret\r\n",
+         "row 2, column C (Members): mailbox, list or contact 'secret' not found in the file or in "
+         "the site; export all containers, including hidden objects, or remove it from this "
+         "cell\n"},
     };
 
     (void)state;
@@ -506,6 +538,7 @@ int main(void)
         cmocka_unit_test(plain_sheets),
         cmocka_unit_test(internet_addresses_become_aliases),
         cmocka_unit_test(exports_of_exchange),
+        cmocka_unit_test(memberships_and_losses_of_exchange),
         cmocka_unit_test(outsiders_keep_their_own_addresses),
         cmocka_unit_test(exports_of_active_directory),
         cmocka_unit_test(no_cell_vanishes_unnamed),
