@@ -57,6 +57,7 @@ const struct side_program side_programs[] = {
         .class_name = "mailbox", .wanted_by = "drop-folders",
         .user = "x400drop", .user_key = "drop-user", .rights = API_DROP,
         REQUESTS({"POST", "/v1/messages"},
+                 {"GET", "/v1/address"},
                  {"GET", "/v1/aftn/map"},
                  {"GET", "/v1/track/status"},
                  {"GET", "/v1/mailboxes{dn}"},

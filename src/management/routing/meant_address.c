@@ -30,6 +30,12 @@ static const char *holder_of(const struct directory *directory, const struct con
     return holder ? holder->dn : NULL;
 }
 
+/* x400drop may look up its partners, but must not learn which mailboxes exist. */
+static bool is_partner(const struct conf_meant *meant)
+{
+    return meant->recipient && meant->recipient->class_->id == CONF_CONTACT;
+}
+
 void control_meant_address(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct conf_typed typed = {admin_query_text(query, "text"),
@@ -46,7 +52,10 @@ void control_meant_address(void *ctx, const struct admin_query *query, struct ad
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
     error = conf_meant_address(mta_directory(control_mta(ctx)), typed, &arena, &meant, &why);
-    if (error == X4_ESYNTAX && hides_suggestions)
+    if (admin_reply_rights(reply) == API_DROP && error != X4_ENOMEM &&
+        (error || !is_partner(&meant)))
+        admin_reply_error(reply, X4_ESYNTAX, "'%.200s' is not a contact", typed.text);
+    else if (error == X4_ESYNTAX && hides_suggestions)
         admin_reply_error(reply, error,
                           "'%.200s' is unknown or ambiguous; use the exact name of a mailbox, list "
                           "or contact, an O/R address, or an uppercase AFTN address for which the "

@@ -382,7 +382,7 @@ def test_its_user_may_use_only_its_mailbox(world):
     cases = [(f'GET {own}', '', 200), (f'GET {other}', '', 403), (f'DELETE {other}/{entry}', '', 403),
              (f'GET {own}/{entry}/content', '', 404), ('GET /v1/export', '', 403), ('GET /v1/queue', '', 403),
              ('GET /v1/aftn/map?address=AAAAMHAA', '', 200), ('GET /v1/aftn/map?address=bob', '', 403),
-             ('POST /v1/observations', '{"gateway": "x"}', 400)]
+             ('GET /v1/address?text=bob', '', 400), ('POST /v1/observations', '{"gateway": "x"}', 400)]
     mta.send(place.user('bob'), [place.user('ann')])
     cases.append((f'DELETE {own}/{mta.messages("ann")[0]["id"]}', '', 200))
     for user, status in ('ann', 200), ('bob', 403):

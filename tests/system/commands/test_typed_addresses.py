@@ -114,6 +114,7 @@ def test_a_mailbox_is_given_internet_addresses(mta):
     assert 'add alias' in refusal(mta, 'set', 'bea', 'addresses+=info@example.com')[1]
     assert 'add alias' in refusal(mta, 'add', 'mailbox', 'dan', '--address', 'dan@example.com')[1]
     assert 'did you mean ann' in refusal(mta, 'add', 'alias', 'info@example.com', 'anne')[1]
+    assert "'addresses+=S=Info; C=GB'" in refusal(mta, 'add', 'alias', 'S=Info; C=GB', 'bea')[1]
     assert 'uses this alias as the sender' in brief(mta, 'add', 'alias', 'info@example.com', 'bea')
     assert 'outbound mail is unchanged' in brief(mta, 'add', 'alias', 'help@example.com', 'bea')
     assert 'already exists' in refusal(mta, 'add', 'alias', 'help@example.com', 'bob')[1]

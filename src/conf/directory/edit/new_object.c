@@ -102,6 +102,13 @@ static char *place_alias(struct addition *a, const char *internet)
 {
     const char *at = strrchr(internet, '@');
 
+    if (conf_typed_kind(internet) == CONF_TYPED_OR_ADDRESS && strchr(internet, '=')) {
+        conf_error_add(&a->spot,
+                       "an alias is an Internet address; to add an O/R address to a mailbox or "
+                       "list, run: x400ctl set NAME 'addresses+=%.200s'",
+                       internet);
+        return NULL;
+    }
     if (!at || strchr(internet, '/')) {
         conf_error_add(&a->spot, "'%.100s' is not an Internet address such as info@example.com",
                        internet);

@@ -160,6 +160,19 @@ static int observe_as(struct drop *d, const char *name, int64_t valid_s)
     return error;
 }
 
+/* Leaves *address NULL if x400d knows no such contact, which must not stop the other partners. */
+static int resolve_contact(struct client *client, const char *text, json_t **address)
+{
+    struct api_call *call = open_call(
+        client, (struct api_request){"GET", "/v1/address", .parameters = {{"text", text}}});
+    json_t *answer;
+    const int error = call_finish(client, &call, &answer);
+
+    *address = error ? NULL : json_incref(json_object_get(answer, "address"));
+    json_decref(answer);
+    return error == X4_EINVAL ? X4_OK : error;
+}
+
 int local_map_aftn_address(struct client *client, const char *aftn_address, json_t **address)
 {
     struct api_call *call =
@@ -175,6 +188,11 @@ int local_map_aftn_address(struct client *client, const char *aftn_address, json
 
 int partner_check_address(struct drop *d, const struct partner *partner)
 {
+    if (partner->unmapped_aftn_address && !conf_is_aftn_address(partner->unmapped_aftn_address))
+        return drop_fail(d, X4_ECONFIG,
+                         "'%s' in the addresses of %s is neither an O/R address nor a contact; see "
+                         "x400ctl people",
+                         partner->unmapped_aftn_address, partner->name);
     if (partner->unmapped_aftn_address)
         return drop_fail(d, X4_ECONFIG,
                          "the address of %s cannot be mapped; see x400ctl aftn map %s",
@@ -186,23 +204,25 @@ int partner_check_address(struct drop *d, const struct partner *partner)
     return X4_OK;
 }
 
-/* The address tables change every four weeks, so observe() repeats the mapping each time. */
-static int map_aftn_addresses(struct drop *d, struct partner *partner)
+/* Contacts and the AFTN tables change, so observe() resolves the addresses again each time. */
+static int resolve_addresses(struct drop *d, struct partner *partner)
 {
     int error = X4_OK;
 
+    partner->unmapped_aftn_address = NULL;
     for (size_t n = 0; !error && n < partner->address_count; n++) {
-        const char *aftn_address =
-            json_string_value(json_array_get(partner->configured_addresses, n));
+        const char *text = json_string_value(json_array_get(partner->configured_addresses, n));
+        const bool is_aftn = conf_is_aftn_address(text);
         json_t *address;
 
-        if (!conf_is_aftn_address(aftn_address))
+        if (conf_typed_kind(text) == CONF_TYPED_OR_ADDRESS)
             continue;
-        error = local_map_aftn_address(d->client, aftn_address, &address);
+        error = is_aftn ? local_map_aftn_address(d->client, text, &address)
+                        : resolve_contact(d->client, text, &address);
         if (address)
             error = partner_set_address(d, partner, n, json_string_value(address));
-        if (n == 0)
-            partner->unmapped_aftn_address = address ? NULL : aftn_address;
+        else if (n == 0 || !is_aftn)
+            partner->unmapped_aftn_address = text;
         json_decref(address);
     }
     return error;
@@ -231,7 +251,7 @@ static int observe(struct drop *d, int64_t valid_s)
     json_decref(found);
     json_decref(known);
     for (size_t i = 0; !error && i < d->partner_count; i++)
-        error = map_aftn_addresses(d, &d->partners[i]);
+        error = resolve_addresses(d, &d->partners[i]);
     if (!error && !d->station) /* Air traffic has no days off. */
         working_days_parse(x4_json_text(d->client->mailbox, "working-days"), &d->working_days);
     d->client->is_online = !error;

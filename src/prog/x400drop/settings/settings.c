@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads and validates the configuration file, x400drop.conf(5). */
 #include "prog/x400drop/settings/settings.h"
+#include "base/hash.h"
 #include "conf/directory/index/typed_address.h"
 #include "conf/node/drop.h"
 #include "conf/node/keys.h"
@@ -47,9 +48,9 @@ static void read_addresses(struct drop *d, struct conf_spot spot, struct partner
     }
 }
 
-/* Only x400d can map an AFTN address to an O/R address. Until it has done so, each AFTN address is
- * replaced with a placeholder that matches no real address. */
-static void insert_aftn_placeholders(struct partner *partner, json_t *settings)
+/* Only x400d can resolve a contact's name or an AFTN address. Until it has done so,
+ * each is replaced with a placeholder that matches no real address. */
+static void insert_placeholders(struct partner *partner, json_t *settings)
 {
     json_t *items = conf_list_items(CONF_ORADDRS, json_object_get(settings, "addresses"));
 
@@ -57,8 +58,8 @@ static void insert_aftn_placeholders(struct partner *partner, json_t *settings)
     for (size_t n = 0; n < json_array_size(partner->configured_addresses); n++) {
         const char *text = json_string_value(json_array_get(partner->configured_addresses, n));
 
-        if (conf_is_aftn_address(text)) {
-            json_array_set_new(items, n, json_sprintf("S=%s; A= ; C=ZZ", text));
+        if (text && conf_typed_kind(text) != CONF_TYPED_OR_ADDRESS) {
+            json_array_set_new(items, n, json_sprintf("S=%u; A= ; C=ZZ", hash32(slice_str(text))));
             json_object_set(settings, "addresses", items);
         }
     }
@@ -121,7 +122,7 @@ static void read_partner(struct drop *d, struct conf_spot spot, const char *name
 
     partner->name = arena_str(&d->permanent, slice_str(name));
     if (!drop_has_provider(d))
-        insert_aftn_placeholders(partner, value);
+        insert_placeholders(partner, value);
     if (x4_json_text_is(value, "send-as", "ats")) {
         d->station = partner;
         d->station_address = json_string_value(json_array_get(partner->configured_addresses, 0));
