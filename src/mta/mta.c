@@ -167,6 +167,7 @@ void mta_adopt(struct mta *mta, struct mta_settings **settings)
     mta_identifiers_follow(mta, before);
     mta_rule_matches_follow(mta);
     mta_lanes_configure(mta, before ? before->directory : NULL);
+    mta_queues_follow_order(mta);
     if (before && !mts_gdi_equal(&before->identity.gdi, &mta->settings->identity.gdi))
         mta_profile_forget_domains(mta);
     mta->route_changes++;

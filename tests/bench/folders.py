@@ -90,6 +90,38 @@ def rate(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Fig
         yield Figure(f'orders {what}: rate relative to the other build', statistics.median(values), least=0.9)
 
 
+def ordered(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
+    """A backlog crosses a distant P1 link twice: from a drop folder, and as ordinary mail of its mailbox."""
+    os.environ['X400D_BUILD'] = str(arguments.build)
+    from harness.drop import edifact
+    from harness.mta import Mta
+    from harness.site import QUICK, Place, site
+    from harness.wire import Wire
+    count, rates = 200 if arguments.quick else 1000, {}
+    here, there = Place('london'), Place('paris', country='FR')
+    with contextlib.ExitStack() as stack:
+        wire = stack.enter_context(Wire(there.address, there.port, ROUND_TRIP_MS / 1000))
+        host, port = wire.server_address[:2]
+        links = {here: (there, {'remote-hosts': [host], 'remote-port': port}),
+                 there: (here, {'remote-hosts': [host]})}
+        london, paris = (Mta(place, directory / place.name, site(place, [link], **dict.fromkeys(QUICK)),
+                             debug=False) for place, link in links.items())
+        for mta in london, paris:
+            stack.callback(mta.start().kill)
+        for is_folder in True, False:
+            london.ctl('set', 'ann', f'drop-folders={str(is_folder).lower()}')
+            london.ctl('connector', 'pause', 'to paris')
+            for n in range(count):
+                london.send(here.user('ann'), [there.user('bob')], 'order', edifact(n).decode())
+            start = time.monotonic()
+            london.ctl('connector', 'resume', 'to paris')
+            london.wait_idle(PATIENCE)
+            rates[is_folder] = count / (time.monotonic() - start)
+    yield Figure(f'P1 over {ROUND_TRIP_MS} ms, other mail: messages/s', rates[False])
+    yield Figure(f'P1 over {ROUND_TRIP_MS} ms, one folder in order: messages/s', rates[True])
+    yield Figure('one folder in order: round trips each', 1000 / ROUND_TRIP_MS / rates[True], most=1.5)
+
+
 def best_seconds(*command: str | pathlib.Path) -> float:
     """The output goes to a pipe, because grep stops at the first match if it writes to /dev/null."""
     seconds = []
@@ -159,7 +191,7 @@ def large_file(office: Office, server: str | None) -> Iterator[Figure]:
 def bench(arguments: argparse.Namespace, scratch: str,
           say: Callable[[str], None]) -> tuple[dict[str, Any], str]:
     figures: list[Figure] = []
-    parts = {'orders': orders, 'rate': rate, 'search': search}
+    parts = {'orders': orders, 'rate': rate, 'ordered': ordered, 'search': search}
     for part in (name for name in (*parts, 'large-remote', 'large-local') if arguments.only in name):
         say(part)
         directory = pathlib.Path(scratch, part)

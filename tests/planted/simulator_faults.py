@@ -204,8 +204,8 @@ OF_CLUSTERS = {
         ('src/store/shared.c', 'lease = from_ms + STORE_LEASE_MS',
          'lease = s->now(s->now_ctx) + STORE_LEASE_MS')],
     'an ordered queue sends while it is read again': [
-        ('src/mta/requeue/diversion.c', 'if (item->queue->ownership.reading &&',
-         'if (!mta_queue_is_loaded(item->queue) &&')],
+        ('src/mta/requeue/diversion.c', 'if (!q->ownership.reading ||',
+         'if (mta_queue_is_loaded(q) ||')],
     'a node works by its own wrong clock': [
         ('src/mta/core/clock.c', 'if (!mta->cluster || !mta->clock->has_cluster_time)', 'if (mta)')],
     'a slow commit freezes a node': [
@@ -234,13 +234,15 @@ OF_USERS_IN_CLUSTERS = {
 # By the hardship (x400sim --with) that shows them.
 OF_HARDSHIPS = {
     'keep-order': {
-        'later letters pass a loop claim': [
-            ('src/mta/send/outbound.c', 'adapted || mta_queue_keeps_order((*w)->mta, queue)', 'adapted')],
-        'a broken transfer loses its place': [
-            ('src/mta/send/outbound.c', 'if (f->keeps_place)', 'if (f->keeps_place && f->refused)')],
         'letters of one priority go side by side': [
+            ('src/mta/queue/sequence.c', '!q->keeps_order && !item->folder', '!item->folder'),
             ('src/connector/x400/transfer/short_messages_first.c', 'sent->rank <= overtaking_rank',
              'sent->rank < overtaking_rank')],
+    },
+    'folder': {
+        'a failed transfer loses its place': [
+            ('src/mta/queue/queue.c', 'if (where == MTA_PLACE_HELD)\n',
+             'if (where == MTA_PLACE_HELD || where == MTA_PLACE_WAITING)\n')],
     },
     'lodgers': {
         'a new mailbox shows the mail of its namesake': [

@@ -10,7 +10,7 @@ BY_TEST = {
     },
     'fair': {
         'new mail passes an ordered backlog': [
-            ('src/mta/send/suspect_items.c', ' || mta_queue_keeps_order(mta, q))', ')')],
+            ('src/mta/send/suspect_items.c', '(item->is_behind && must_be_sendable) || ', '')],
         'a probation makes a distress message a suspect': [
             ('src/mta/send/outbound.c', 'f->broke && !f->blameless', 'f->broke')],
     },

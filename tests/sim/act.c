@@ -231,6 +231,7 @@ const struct sim_kind sim_kinds[] = {
      NULL,
      "one of U70 to U78 has a mailbox, and the recipient as deputy",
      NULL},
+    {"folder", {"node", "user"}, NULL, "the mailbox of a user has drop folders", NULL},
     {"default", {"node"}, NULL, "the recipient gets what is for unknown ones of U70 to U79", NULL},
     {"rule",
      {"node", "action", "for", "from", "larger", "urgent"},

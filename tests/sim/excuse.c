@@ -85,8 +85,8 @@ static const struct {
                                           "for dead or its association broke, or a node "
                                           "or disk of its MTA failed within a minute of it"},
     [SIM_X_LOST_PLACE] = {"lost-place",
-                          "more than five transfers of the overtaken letter had failed, or for "
-                          "urgent-first, two had broken their associations"},
+                          "for urgent-first: two transfers of the more urgent item had broken "
+                          "their associations"},
     [SIM_X_SET_ASIDE] = {"set-aside",
                          "a rule had held the overtaken letter, or an operator had acted on it or "
                          "on the letter that passed it"},

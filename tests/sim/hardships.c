@@ -468,6 +468,26 @@ static void make_order(struct making *m)
     }
 }
 
+/* A folder writes to another node, and to a robot that takes nothing for up to ten minutes. Other
+ * mail for that robot is queued between the files. */
+static void make_folder(struct making *m, int robot)
+{
+    const int node = (int)of_robot(m, robot, "a"), user = between(m, 0, 1);
+    const int other = sim_site_nodes(m->plan) > 1 ? another_node(m, node) : node;
+    const int64_t from = any_time(m);
+    int64_t at = from;
+
+    *sim_arg(add(m, 0, "folder", node), "user") = user;
+    add_manner(m, from, "answers", robot, SIM_AILS);
+    for (int n = between(m, 8, 16); n; n--, at += between(m, 1, 3 * SECOND)) {
+        struct sim_entry *e = add_letter(m, at, node, n % 3 ? user_of(robot, 0) : other * 100);
+
+        *sim_arg(e, "from") = sim_rng_percent(&m->rng, 80) ? user : 2;
+        *sim_arg(e, "priority") = NORMAL;
+    }
+    add_manner(m, from + between(m, 10 * SECOND, 600 * SECOND), "answers", robot, 0);
+}
+
 /* ---- all of them ----------------------------------------------------------------------------- */
 
 /* New rows go to the end, because the place of a row is its stream of random numbers. */
@@ -492,6 +512,7 @@ static const struct hardship {
     {"keep-order", 5, NULL, make_order, NULL, "links keep the order of a series of letters"},
     {"reports", 8, "robot", make_reports, NULL, "a robot reports on aliases, lists and gateways"},
     {"list-circle", 3, "robot", NULL, make_list_circle, "a robot's list re-encodes and resubmits"},
+    {"folder", 5, "robot", NULL, make_folder, "a robot refuses the files of a folder for a while"},
 };
 enum { HARDSHIPS = sizeof(hardships) / sizeof(hardships[0]) };
 

@@ -86,6 +86,18 @@ void sim_site_address(const struct sim_plan *plan, int recipient, char text[SIM_
 
 /* ---- clusters -------------------------------------------------------------------------------- */
 
+bool sim_site_has_folder(const struct sim_plan *plan, int node, int user)
+{
+    const struct sim_kind *folder = sim_kind_find("folder");
+
+    for (const struct sim_entry *e = plan->entry; e < plan->entry + plan->count; e++) {
+        if (!e->off && e->kind == folder && sim_get(e, "node") == node &&
+            sim_get(e, "user") == user)
+            return true;
+    }
+    return false;
+}
+
 const struct sim_entry *sim_site_cluster(const struct sim_plan *plan)
 {
     for (size_t i = 0; i < plan->count; i++) {
@@ -415,8 +427,9 @@ char *sim_site_text(const struct sim_plan *plan, int node)
         char address[SIM_ADDRESS];
 
         sim_site_address(plan, node * 100 + user, address);
-        buf_printf(&out, "  cn=Recipients/cn=U%d: {%saddresses: ['%s']}\n", user,
-                   sim_terminal_access(plan, node, user), address);
+        buf_printf(&out, "  cn=Recipients/cn=U%d: {%s%saddresses: ['%s']}\n", user,
+                   sim_terminal_access(plan, node, user),
+                   sim_site_has_folder(plan, node, user) ? "drop-folders: true, " : "", address);
     }
     if (!buf_cstr(&out))
         abort();

@@ -27,6 +27,7 @@ const struct sim_entry *sim_site_link(const struct sim_plan *plan, int a, int b)
 const struct sim_entry *sim_site_robot(const struct sim_plan *plan, int robot);
 /* The entry "cluster", or NULL; and the processes of a node. */
 const struct sim_entry *sim_site_cluster(const struct sim_plan *plan);
+bool sim_site_has_folder(const struct sim_plan *plan, int node, int user);
 unsigned sim_site_members(const struct sim_plan *plan, int node);
 void sim_site_host(int node, unsigned member, char text[IO_ADDR_TEXT]);
 /* The only member whose address a peer knows; -1: it knows all. */

@@ -15,9 +15,11 @@ enum {
 
 static int64_t first_of(const struct mta_queue *q, int rank)
 {
-    return list_empty(&q->ready[rank])
-               ? 0
-               : LIST_ITEM(q->ready[rank].next, struct mta_item, in_place)->id;
+    LIST_FOR(const struct mta_item, item, &q->ready[rank], in_place) {
+        if (!item->is_behind)
+            return item->id;
+    }
+    return 0;
 }
 
 static bool was_sending(const struct sim_watch *w, uint32_t association, int64_t item)
@@ -54,7 +56,8 @@ static bool has_short_one_ready(const struct mta_item *long_one)
 {
     const struct mta_item *item = mta_queue_first(long_one->queue, MTA_RANK_NON_URGENT);
 
-    while (item && (item->content_len >= long_one->content_len / 2 || mta_item_is_suspect(item)))
+    while (item && (item->content_len >= long_one->content_len / 2 || mta_item_is_suspect(item) ||
+                    item->is_behind))
         item = mta_queue_after(item);
     return item != NULL;
 }

@@ -449,11 +449,8 @@ static const struct conf_attribute connector_attributes[] = {
       "Additional associations, beyond max-associations, for urgent messages and reports"),
     A("keep-order", BOOL, 0, 0, "false", "", LIVE, 0,
       "Send messages of the same priority one at a time and in order, even after a failed "
-      "transfer; the default is true for connectors to A=ICAO or with AFTN routes. A message can "
-      "still be "
-      "overtaken if its own transfers keep failing, it is held or an operator acts on it, it "
-      "cannot be read or stored, it cannot be sent in the peer's current mode, mail takes two "
-      "routes at once, later mail enters a cluster at another node, or the clock is set back"),
+      "transfer; the default is true for connectors to A=ICAO or with AFTN routes. Drop folders "
+      "keep their order without this setting"),
     ADDRESS_SPACES,
     A("aftn-routes", SPACES, 0, 10000, "[]", "", LIVE, 0,
       "AFTN address prefixes (one to eight letters) that are routed to this connector, each with "

@@ -46,8 +46,8 @@ size_t connector_sendable(const struct connector *c)
     if (c->all->draining || !mta_may_send(c->all->mta, c->queue))
         return 0;
     if (!connector_is_paused(c))
-        return c->queue->ready_count;
-    return c->pause.urgent_passes && !list_empty(&c->queue->ready[MTA_RANK_URGENT]);
+        return c->queue->ready_count - c->queue->behind_count;
+    return c->pause.urgent_passes && mta_queue_first_sendable(c->queue, MTA_RANK_URGENT);
 }
 
 enum mta_rank connector_worst_rank(const struct connector *c)

@@ -129,7 +129,7 @@ static unsigned wanted(const struct x400_connector *c)
 
 static bool urgent_waits(const struct x400_connector *c)
 {
-    return !list_empty(&c->base.queue->ready[MTA_RANK_URGENT]);
+    return mta_queue_first_sendable(c->base.queue, MTA_RANK_URGENT) != NULL;
 }
 
 /* Releases an idle association of a connector that has nothing to send. */
@@ -197,7 +197,7 @@ static void collect(struct x400_connector *c)
 /* An association is free for the next item, which only waits for a commit or a fetch. */
 static bool waits_for_store(const struct x400_connector *c)
 {
-    const struct mta_item *next = mta_queue_first(c->base.queue, MTA_RANK_NON_URGENT);
+    const struct mta_item *next = mta_queue_first_sendable(c->base.queue, MTA_RANK_NON_URGENT);
 
     return next &&
            (next->uncleared || (c->base.queue->prefetch.request && !mta_item_is_cached(next)));

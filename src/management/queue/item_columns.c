@@ -8,6 +8,7 @@
 #include "management/gateways/gateways.h"
 #include "management/object/lookup.h"
 #include "management/queue/queue.h"
+#include "mta/queue/sequence.h"
 #include "mta/spool/damage.h"
 #include "mta/spool/item_record.h"
 #include "mta/spool/row_fetch.h"
@@ -38,6 +39,7 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
     const char *schedule = x4_json_text(connector, "schedule");
     const char *name = conf_dn_leaf(item->queue->dn);
     const bool is_retrying = x4_json_text_is(connector, "state", "retrying");
+    const struct mta_item *first = mta_sequence_first(item);
     const char *what = "will send it in queue order";
 
     w->until = x4_json_int(connector, "next-open-ms");
@@ -59,6 +61,9 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
         w->why = x4_json_text(connector, "last-error");
     if (is_retrying && json_object_get(connector, "failure"))
         snprintf(w->text, sizeof(w->text), "cannot connect to %s", partner_name(name));
+    else if (item->is_behind && (first->failures || first->queue != item->queue))
+        snprintf(w->text, sizeof(w->text), "waits for item %lld, which must be sent first",
+                 (long long)first->id);
     else
         snprintf(w->text, sizeof(w->text), "%s %s", name, what);
 }

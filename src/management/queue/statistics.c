@@ -11,6 +11,7 @@
 #include "management/common/working_time.h"
 #include "management/queue/queue.h"
 #include "mta/core/clock.h"
+#include "mta/queue/sequence.h"
 
 enum {
     FEW_ITEMS = 2048,
@@ -139,6 +140,19 @@ static int64_t sendable_since(const struct queue_statistics *s, const struct mta
     return item->arrival_ms <= first_ms && first_ms < last_ms ? first_ms : last_ms;
 }
 
+/* Returns the id of the first item of this item's sequence if it keeps others waiting, or 0. A
+ * first item that is merely next in the same queue is not the cause of a delay. */
+static int64_t blocking_item(const struct mta_item *item)
+{
+    const struct mta_item *first = mta_sequence_first(item);
+
+    if (!first || !mta_sequence_followers(first))
+        return 0;
+    return first->failures || first->place == MTA_PLACE_WAITING || first->queue != item->queue
+               ? first->id
+               : 0;
+}
+
 static void count_if_late(const struct queue_statistics *s, const struct mta_item *item)
 {
     struct mta_census *n = &item->queue->counting;
@@ -148,6 +162,8 @@ static void count_if_late(const struct queue_statistics *s, const struct mta_ite
     if (!n->late_ms[item->rank] || item->arrival_ms >= late_before_ms)
         return;
     n->rank[item->rank].old++;
+    if (!n->rank[item->rank].blocking_item)
+        n->rank[item->rank].blocking_item = blocking_item(item);
     if (may_leave || sendable_since(s, item) < late_before_ms)
         n->rank[item->rank].late++;
 }

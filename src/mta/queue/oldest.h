@@ -4,8 +4,6 @@
 
 #include "mta/queue/queue.h"
 
-enum { MTA_UNSORTED_OCTETS = 1024 * 1024 * 1024 };
-
 /* Call these after an item is added to a list of its queue, and when it is removed from that
  * list. */
 void mta_oldest_add(struct mta_item *item);

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/queue/queue.h"
 
+#include "mta/queue/item_heap.h"
 #include "mta/queue/lanes.h"
 #include "mta/queue/oldest.h"
 #include "mta/queue/ready.h"
+#include "mta/queue/sequence.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -27,7 +29,7 @@ void mta_queue_init(struct mta_queue *q)
         buf_init(&q->marks[rank], MTA_MARKS_OCTETS);
     }
     buf_init(&q->marks[MTA_RANKS], MTA_MARKS_OCTETS);
-    buf_init(&q->unsorted, MTA_UNSORTED_OCTETS);
+    mta_heap_init(&q->unsorted, MTA_HEAP_UNSORTED);
     list_init(&q->waiting);
     list_init(&q->held);
     list_init(&q->taken);
@@ -46,6 +48,8 @@ static void place(struct mta_queue *q, struct mta_item *item, enum mta_place whe
 {
     if (count_of(q, where))
         ++*count_of(q, where);
+    item->is_behind = item->sequence && mta_sequence_first(item) != item;
+    q->behind_count += where == MTA_PLACE_READY && item->is_behind;
     q->clearance.has_cleared |= where == MTA_PLACE_READY && !item->unoffered;
     item->place = (uint8_t)where;
     switch (where) {
@@ -81,6 +85,7 @@ static void unplace(struct mta_item *item)
         item->queue->rerouting.next = mta_queue_after(item);
     if (count_of(item->queue, item->place))
         --*count_of(item->queue, item->place);
+    item->queue->behind_count -= item->place == MTA_PLACE_READY && item->is_behind;
     mta_oldest_remove(item);
     if (item->place == MTA_PLACE_READY || item->place == MTA_PLACE_WAITING)
         mta_ready_remove(item);
@@ -89,15 +94,54 @@ static void unplace(struct mta_item *item)
     item->place = MTA_PLACE_NONE;
 }
 
+/* Returns true if the rerouting scan of a ready item's queue has already passed that item. */
+static bool is_scanned(const struct mta_item *item)
+{
+    const struct mta_item *next = item->queue->rerouting.next;
+
+    if (!next)
+        return false;
+    return item->rank != next->rank ? item->rank < next->rank : mta_ready_precedes(item, next);
+}
+
+/* Sorts an item again that has gained or lost the first place of its sequence; it may be NULL. A
+ * rerouting scan must not miss the item when it moves forward. */
+static void follow_sequence(struct mta_item *item)
+{
+    if (!item || item->place != MTA_PLACE_READY)
+        return;
+
+    struct mta_queue *q = item->queue;
+    const bool awaits_scan = q->rerouting.next && !is_scanned(item);
+
+    unplace(item);
+    place(q, item, MTA_PLACE_READY);
+    if (awaits_scan && (!q->rerouting.next || is_scanned(item)))
+        q->rerouting.next = item;
+    mta_kick(q);
+}
+
+/* An item that is only taken out for a decision stays as it was: in its sequence, or held. */
+static void place_in_sequence(struct mta_queue *q, struct mta_item *item, enum mta_place where)
+{
+    if (where == MTA_PLACE_READY && item->passing == MTA_PASSING_ON_TRIAL)
+        item->passing = MTA_PASSING_NEVER;
+    if (where == MTA_PLACE_HELD)
+        follow_sequence(mta_sequence_leave(item));
+    else if (where != MTA_PLACE_TAKEN)
+        follow_sequence(mta_sequence_join(item));
+    place(q, item, where);
+}
+
 void mta_queue_put(struct mta_queue *q, struct mta_item *item, enum mta_place where)
 {
-    assert(item->place == MTA_PLACE_NONE && !item->unsorted_slot);
+    assert(item->place == MTA_PLACE_NONE && !item->heap_slot[MTA_HEAP_UNSORTED] && !item->sequence);
     item->queue = q;
     item->lane = MTA_LANE_UNSORTED;
     item->open_base = q->open_failures;
     q->count++;
     q->octets += item->content_len;
-    place(q, item, where);
+    place_in_sequence(q, item, where);
 }
 
 void mta_queue_remove(struct mta_item *item)
@@ -106,6 +150,7 @@ void mta_queue_remove(struct mta_item *item)
 
     assert(q->count > 0);
     unplace(item);
+    follow_sequence(mta_sequence_leave(item));
     q->count--;
     q->octets -= item->content_len;
     item->queue = NULL;
@@ -117,7 +162,13 @@ void mta_queue_move(struct mta_item *item, enum mta_place where)
     if (where == MTA_PLACE_TAKEN && item->place != MTA_PLACE_TAKEN)
         item->taken_from = item->place;
     unplace(item);
-    place(item->queue, item, where);
+    place_in_sequence(item->queue, item, where);
+}
+
+static void rejoin_sequence(struct mta_item *item)
+{
+    follow_sequence(mta_sequence_leave(item));
+    follow_sequence(mta_sequence_join(item));
 }
 
 void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank)
@@ -128,8 +179,33 @@ void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank)
     if (ready)
         unplace(item);
     item->rank = (uint8_t)rank;
+    if (item->sequence)
+        rejoin_sequence(item);
     if (ready)
         place(item->queue, item, MTA_PLACE_READY);
+}
+
+void mta_queue_set_passing(struct mta_item *item, enum mta_passing passing)
+{
+    assert(item->place == MTA_PLACE_WAITING);
+    item->passing = (uint8_t)passing;
+    rejoin_sequence(item);
+}
+
+void mta_queue_resequence(struct mta_queue *q)
+{
+    struct mta_table *all = &q->all->items;
+
+    for (size_t i = 0; q->count && i < all->size; i++) {
+        LIST_FOR(struct mta_item, item, &all->bucket[i], by_id) {
+            const int place = item->place == MTA_PLACE_TAKEN ? item->taken_from : item->place;
+
+            if (item->queue != q || place == MTA_PLACE_HELD)
+                continue;
+            rejoin_sequence(item);
+            follow_sequence(item);
+        }
+    }
 }
 
 enum store_item_state mta_stored_state(enum mta_place where)
@@ -144,6 +220,20 @@ struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst)
     for (int rank = 0; rank <= (int)worst; rank++) {
         if (!list_empty(&q->ready[rank]))
             return LIST_ITEM(q->ready[rank].next, struct mta_item, in_place);
+    }
+    return NULL;
+}
+
+struct mta_item *mta_queue_first_sendable(const struct mta_queue *q, enum mta_rank worst)
+{
+    for (int rank = 0; rank <= (int)worst; rank++) {
+        struct mta_item *first;
+
+        if (list_empty(&q->ready[rank]))
+            continue;
+        first = LIST_ITEM(q->ready[rank].next, struct mta_item, in_place);
+        if (!first->is_behind)
+            return first;
     }
     return NULL;
 }

@@ -38,13 +38,21 @@ struct mta_content;
 struct mta_request;
 struct mta_rows;
 
+/* See item_heap.h. */
+enum mta_heap_use { MTA_HEAP_UNSORTED, MTA_HEAP_SEQUENCE, MTA_HEAP_USES };
+struct mta_heap {
+    struct buf slots;
+    enum mta_heap_use use;
+};
+
 struct mta_item {
     struct list in_place; /* ready, waiting, held or taken list of its queue */
     struct list by_id;    /* bucket of the table of all items */
     struct list by_age;   /* of struct mta_ages */
     struct mta_queue *queue;
-    struct mta_content *content; /* being made for its next copy, see content.h; mostly NULL */
-    struct mta_rows *rows;       /* see row_cache.h; mostly NULL */
+    struct mta_content *content;   /* being made for its next copy, see content.h; mostly NULL */
+    struct mta_rows *rows;         /* see row_cache.h; mostly NULL */
+    struct mta_sequence *sequence; /* see sequence.h; mostly NULL */
     int64_t id;
     int64_t object_id;
     int64_t arrival_ms;
@@ -52,18 +60,21 @@ struct mta_item {
     int64_t next_ms;
     int64_t expires_ms;
     uint64_t content_len;
-    int refusals;           /* by the peer, over an open association */
-    int attempts;           /* transfers and failed opens; stored when the item is put back */
-    unsigned open_base;     /* the queue's open_failures when the item came */
-    uint32_t unsorted_slot; /* see oldest.c; 0: none */
-    uint8_t kind;           /* enum store_kind */
-    uint8_t rank;           /* enum mta_rank */
-    uint8_t place;          /* enum mta_place */
-    uint8_t lane;           /* see lanes.h; 0 in a queue without lanes */
-    uint8_t taken_from;     /* enum mta_place: before it was taken */
-    bool ranked;            /* by an operator */
-    bool rewritten;         /* its row has changed since it was made or loaded */
-    bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
+    int refusals;       /* by the peer, over an open association */
+    int attempts;       /* transfers and failed opens; stored when the item is put back */
+    unsigned open_base; /* the queue's open_failures when the item came */
+    uint32_t heap_slot[MTA_HEAP_USES]; /* 0: none */
+    uint32_t folder;                   /* the same for all files of a drop folder; 0: other mail */
+    uint8_t kind;                      /* enum store_kind */
+    uint8_t rank;                      /* enum mta_rank */
+    uint8_t place;                     /* enum mta_place */
+    uint8_t lane;                      /* see lanes.h; 0 in a queue without lanes */
+    uint8_t taken_from;                /* enum mta_place: before it was taken */
+    uint8_t passing;                   /* enum mta_passing, see sequence.h */
+    bool is_behind; /* if it is ready: it waits for an earlier item of its sequence */
+    bool ranked;    /* by an operator */
+    bool rewritten; /* its row has changed since it was made or loaded */
+    bool in_doubt;  /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
     bool refused_in_doubt; /* it is in doubt, and the peer has refused its last transfer */
     bool unoffered;        /* its row says that the next hop cannot have it, see send_clearance.c */
     bool uncleared;        /* the commit that clears it for sending has not ended */
@@ -202,9 +213,10 @@ struct mta_census {
         size_t count;
         size_t old, late; /* older than late_ms; those of them that could have left that long ago */
         int64_t oldest_ms;
-    } rank[MTA_RANKS];   /* without held items */
-    size_t distress;     /* items with is_distress, held or not */
-    int64_t distress_ms; /* the arrival of the oldest of those */
+        int64_t blocking_item; /* an item that keeps late mail of its sequence waiting, or 0 */
+    } rank[MTA_RANKS];         /* without held items */
+    size_t distress;           /* items with is_distress, held or not */
+    int64_t distress_ms;       /* the arrival of the oldest of those */
     int64_t newest_distress_ms;
     size_t distress_in_doubt;
     size_t held_long;
@@ -219,8 +231,9 @@ struct mta_census {
 };
 
 struct mta_queue {
-    struct list link;                /* in mta->queues->all */
-    struct list by_dn;               /* in the MTA's hash table */
+    struct list link;  /* in mta->queues->all */
+    struct list by_dn; /* in the MTA's hash table */
+    struct mta_queues *all;
     char *dn;                        /* of the connector; or "(deferred)", "(quarantine)" */
     const struct mta_queue_ops *ops; /* NULL while no connector serves it */
     void *ctx;
@@ -228,12 +241,15 @@ struct mta_queue {
     struct list ready[MTA_RANKS];
     struct buf
         marks[MTA_RANKS + 1]; /* index of each ready list and the waiting list, see ready.c */
-    struct buf unsorted;      /* the items that are not in order of arrival, see oldest.c */
+    struct mta_heap unsorted; /* the items that are not in order of arrival, see oldest.c */
     struct list waiting;      /* by next_ms, earliest first */
     struct list held;
     struct list taken;
     size_t count; /* all items */
     size_t ready_count;
+    size_t behind_count;     /* ready items that may not be sent yet, see sequence.h */
+    bool is_air_traffic;     /* valid with keeps_order */
+    bool keeps_order;        /* the attribute of its connector */
     struct mta_lanes *lanes; /* NULL unless the connector leads to a SWIM gateway */
     struct mta_suspects suspects;
     struct mta_flow flows[MTA_WAYS];
@@ -284,8 +300,10 @@ void mta_queue_remove(struct mta_item *item);
 /* Moves it within its queue. */
 void mta_queue_move(struct mta_item *item, enum mta_place place);
 void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank);
-/* The next item to send of at least that urgency, or NULL. */
+/* The first ready item of at least that urgency, or NULL. The second function skips the items that
+ * are behind. */
 struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst);
+struct mta_item *mta_queue_first_sendable(const struct mta_queue *q, enum mta_rank worst);
 /* The first distress message that is ready, or NULL. */
 struct mta_item *mta_queue_distress(const struct mta_queue *q);
 /* The ready item that is sent after this one, or NULL. */
@@ -335,6 +353,8 @@ struct mta_item *mta_ages_next(struct mta_ages *ages, int64_t now_ms);
 
 /* ---- all queues of an MTA (queues.c) --------------------------------------------------------- */
 
+enum { MTA_SEQUENCE_BUCKETS = 256 };
+
 struct mta_queues {
     struct list all;
     struct list *by_dn; /* a hash table */
@@ -342,6 +362,7 @@ struct mta_queues {
     size_t count;
     struct mta_table items;
     struct mta_ages ages;
+    struct list sequences[MTA_SEQUENCE_BUCKETS];      /* a hash table, see sequence.c */
     struct mta_object_flows *flows[MTA_FLOW_BUCKETS]; /* a hash table, see flows.c */
 };
 
@@ -352,6 +373,8 @@ void mta_queues_free(struct mta *mta);
 struct mta_queue *mta_queue_of(struct mta *mta, const char *dn);
 struct mta_queue *mta_find_queue(const struct mta *mta, const char *dn);
 struct mta_queue *mta_next_queue(const struct mta *mta, const struct mta_queue *after);
+/* Updates mta_queue.keeps_order after a change of the configuration. */
+void mta_queues_follow_order(struct mta *mta);
 /* A connector starts to serve its queue, or stops (ops NULL). */
 void mta_serve(struct mta_queue *queue, const struct mta_queue_ops *ops, void *ctx);
 /* Tells the queue's connector that there is something to send. */

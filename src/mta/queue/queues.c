@@ -3,8 +3,11 @@
  * connector and an item by its id, and tells a connector when its queue has items ready. Queues are
  * in a hash table, because every message needs several lookups. */
 
+#include "conf/directory/index/aftn.h"
+#include "conf/schema/dependent.h"
+#include "mta/config/config.h"
 #include "mta/core/state.h"
-#include "mta/queue/queue.h"
+#include "mta/queue/sequence.h"
 
 #include <stdlib.h>
 
@@ -36,6 +39,7 @@ static int set_buckets(struct mta *mta, size_t count)
 int mta_queues_init(struct mta *mta)
 {
     list_init(&mta->queues->all);
+    mta_sequences_init(mta->queues);
     mta_ages_init(&mta->queues->ages, mta_wall(mta));
     return mta_table_init(&mta->queues->items) ? X4_ENOMEM : set_buckets(mta, BUCKETS_MIN);
 }
@@ -45,12 +49,13 @@ void mta_queues_free(struct mta *mta)
     LIST_FOR_SAFE(struct mta_queue, q, &mta->queues->all, link) {
         for (int i = 0; i <= MTA_RANKS; i++)
             buf_free(&q->marks[i]);
-        buf_free(&q->unsorted);
+        buf_free(&q->unsorted.slots);
         mta_failed_opens_free(&q->failed_opens);
         free(q->lanes);
         free(q->dn);
         free(q);
     }
+    mta_sequences_free(mta->queues);
     mta_flows_free(mta);
     free(mta->queues->by_dn);
     mta_table_free(&mta->queues->items);
@@ -67,6 +72,26 @@ struct mta_queue *mta_find_queue(const struct mta *mta, const char *dn)
     return NULL;
 }
 
+static void read_order(const struct mta *mta, struct mta_queue *q)
+{
+    const struct conf_object *connector =
+        mta->settings ? directory_find(mta_directory(mta), q->dn) : NULL;
+
+    q->keeps_order = connector && conf_keeps_order(connector);
+    q->is_air_traffic = q->keeps_order && conf_aftn_is_air_traffic(connector->json);
+}
+
+void mta_queues_follow_order(struct mta *mta)
+{
+    LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
+        const bool kept_order = q->keeps_order;
+
+        read_order(mta, q);
+        if (q->keeps_order != kept_order)
+            mta_queue_resequence(q);
+    }
+}
+
 struct mta_queue *mta_queue_of(struct mta *mta, const char *dn)
 {
     struct mta_queue *q = mta_find_queue(mta, dn);
@@ -77,6 +102,7 @@ struct mta_queue *mta_queue_of(struct mta *mta, const char *dn)
     if (!q)
         return NULL;
     mta_queue_init(q);
+    q->all = mta->queues;
     if (mta->node.ops->assign_queue)
         mta->node.ops->assign_queue(mta, q);
     q->dn = strdup(dn);
@@ -84,6 +110,7 @@ struct mta_queue *mta_queue_of(struct mta *mta, const char *dn)
         free(q);
         return NULL;
     }
+    read_order(mta, q);
     list_push_back(&mta->queues->all, &q->link);
     list_push_back(bucket_of(mta, dn), &q->by_dn);
     if (++mta->queues->count > mta->queues->buckets)

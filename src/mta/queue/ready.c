@@ -10,6 +10,8 @@ enum { MARK_BITS = 6, MARK_SIZE = sizeof(struct mta_item *) };
 /* Distress messages share their rank with reports and other urgent mail. This offset is subtracted
  * from their arrival time, so that they sort first. */
 #define DISTRESS_LEAD_MS (INT64_MAX / 2)
+/* This offset makes the items that are behind (sequence.h) sort after all that may be sent. */
+#define BEHIND_LAG_MS (INT64_MAX / 2)
 
 static bool is_mark(const struct mta_item *item)
 {
@@ -70,30 +72,51 @@ static bool has_failed_before(const struct mta_item *item)
     return item->refusals || item->early_retries || mta_item_is_suspect(item);
 }
 
-void mta_ready_add(struct mta_item *item)
+/* Returns the node of the list after which the item belongs. */
+static struct list *find_place(struct list *head, const struct buf *marks,
+                               const struct mta_item *item)
 {
-    const bool waits = item->place == MTA_PLACE_WAITING;
-    const bool may_go_last = !waits && !item->is_distress && item->turn_ms != MTA_TURN_OF_ARRIVAL;
-    struct list *head = waits ? &item->queue->waiting : &item->queue->ready[item->rank];
     struct list *before = head->prev;
-    struct buf *marks = marks_of(item);
 
-    item->turn_ms = waits ? item->next_ms : item->arrival_ms;
-    if (item->is_distress && !waits)
-        item->turn_ms -= DISTRESS_LEAD_MS;
     if (before != head && mta_ready_precedes(item, item_at(before))) {
         const struct mta_item *mark = mark_at(marks, find_mark(marks, item));
 
-        /* Put a previously failed item last, so that it does not block the others again. In a lane,
-         * the others must wait for it. */
-        if (may_go_last && has_failed_before(item) && !item->queue->lanes)
-            item->turn_ms = item_at(before)->turn_ms + 1;
-        else if (mark)
+        if (mark)
             before = mark->in_place.prev;
     }
     while (before != head && mta_ready_precedes(item, item_at(before)))
         before = before->prev;
-    list_push_front(before, &item->in_place);
+    return before;
+}
+
+/* A ready item that has failed goes after all others that may be sent, so that it does not block
+ * them again. In a lane, the others must wait for it. */
+static int64_t turn_of_ready(struct list *head, const struct buf *marks,
+                             const struct mta_item *item)
+{
+    static const struct mta_item first_behind = {.turn_ms = BEHIND_LAG_MS / 2};
+    struct list *last;
+
+    if (item->is_distress)
+        return item->arrival_ms - DISTRESS_LEAD_MS;
+    if (item->is_behind)
+        return item->arrival_ms + BEHIND_LAG_MS;
+    if (item->turn_ms == MTA_TURN_OF_ARRIVAL || !has_failed_before(item) || item->queue->lanes)
+        return item->arrival_ms;
+    last = find_place(head, marks, &first_behind);
+    if (last == head || item_at(last)->turn_ms < item->arrival_ms)
+        return item->arrival_ms;
+    return item_at(last)->turn_ms + 1;
+}
+
+void mta_ready_add(struct mta_item *item)
+{
+    const bool waits = item->place == MTA_PLACE_WAITING;
+    struct list *head = waits ? &item->queue->waiting : &item->queue->ready[item->rank];
+    struct buf *marks = marks_of(item);
+
+    item->turn_ms = waits ? item->next_ms : turn_of_ready(head, marks, item);
+    list_push_front(find_place(head, marks, item), &item->in_place);
     if (is_mark(item))
         add_mark(marks, item);
 }

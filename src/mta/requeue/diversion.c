@@ -6,8 +6,8 @@
 #include "mta/requeue/diversion.h"
 
 #include "conf/directory/index/aftn.h"
-#include "conf/schema/dependent.h"
 #include "mta/core/clock.h"
+#include "mta/queue/sequence.h"
 #include "mta/requeue/batch.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/requeue/requeue.h"
@@ -18,13 +18,6 @@
  * is assumed to be a possible destination; afterwards, only queues that have received some of the
  * backlog. */
 enum { ROUTES_UNKNOWN_MS = 1000 };
-
-bool mta_queue_keeps_order(const struct mta *mta, const struct mta_queue *q)
-{
-    const struct conf_object *connector = directory_find(mta_directory(mta), q->dn);
-
-    return connector && conf_keeps_order(connector);
-}
 
 /* Pausing a connector diverts its mail only if it has AFTN routes. At other connectors, mail
  * remains queued until the pause ends. */
@@ -50,14 +43,35 @@ static bool must_restart_scan(const struct mta *mta, struct mta_queue *q)
 {
     if (mta_queue_distress(q) || q->rerouting.is_way_back)
         return true;
-    return q->rerouting.route_changes != mta->route_changes && mta_queue_keeps_order(mta, q);
+    return q->rerouting.route_changes != mta->route_changes && q->keeps_order;
+}
+
+/* A scan visits only ready items. With keep-order, a message that waits for a retry must take the
+ * other route too, and before those behind it. Returns true if there was such a message. */
+static bool wake_sequences(const struct mta *mta, struct mta_queue *q)
+{
+    bool has_woken = false;
+
+    if (!q->keeps_order)
+        return false;
+    LIST_FOR_SAFE(struct mta_item, item, &q->waiting, in_place) {
+        if (!item->sequence && item->passing != MTA_PASSING_ON_TRIAL)
+            continue;
+        if (item->no_route == mta->route_changes || item->is_overtaken) /* It has to stay. */
+            continue;
+        mta_queue_move(item, MTA_PLACE_READY);
+        has_woken = true;
+    }
+    if (has_woken)
+        mta_kick(q);
+    return has_woken;
 }
 
 void mta_diversion_begin(struct mta *mta, struct mta_queue *q)
 {
     struct mta_rerouting *r = &q->rerouting;
 
-    if (must_restart_scan(mta, q))
+    if (wake_sequences(mta, q) || must_restart_scan(mta, q))
         r->next = NULL;
     r->is_way_back = false;
     r->route_changes = mta->route_changes;
@@ -77,11 +91,11 @@ static void begin_full_scan(struct mta *mta, struct mta_queue *q, bool is_way_ba
     mta->io->ops->timer_set(mta->batch->timer, 0);
 }
 
-static bool is_working_and_ordered(const struct mta *mta, const struct mta_queue *q)
+static bool is_working_and_ordered(const struct mta_queue *q)
 {
     if (!mta_is_home(q) || q->open_retry)
         return false;
-    return mta_queue_activation(q) == MTA_ACTIVE && mta_queue_keeps_order(mta, q);
+    return mta_queue_activation(q) == MTA_ACTIVE && q->keeps_order;
 }
 
 /* Moves mail from the alternate routes back to a recovered connector. If it were left there and the
@@ -89,7 +103,7 @@ static bool is_working_and_ordered(const struct mta *mta, const struct mta_queue
 static void fail_back(struct mta *mta, struct mta_queue *back)
 {
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
-        if (q != back && is_working_and_ordered(mta, q))
+        if (q != back && is_working_and_ordered(q))
             begin_full_scan(mta, q, true);
     }
     back->alternate.back_ms = mta_retry_time(mta, 0);
@@ -101,7 +115,7 @@ static void fail_back(struct mta *mta, struct mta_queue *back)
  * hangs. */
 static void assume_failed_after_pause(struct mta *mta, struct mta_queue *q)
 {
-    if (q->alternate.was_paused && is_working_and_ordered(mta, q)) {
+    if (q->alternate.was_paused && is_working_and_ordered(q)) {
         q->open_retry = true;
         /* As after a failure, move its mail to any route that becomes available. */
         begin_full_scan(mta, q, false);
@@ -128,7 +142,7 @@ static bool needs_immediate_rescan(const struct mta *mta, struct mta_queue *q)
 {
     if (!has_missed_route_change(mta, q))
         return false;
-    return mta_queue_distress(q) || mta_queue_keeps_order(mta, q);
+    return mta_queue_distress(q) || q->keeps_order;
 }
 
 /* A link on probation is better than one that is down, so an item without a route may have one
@@ -153,12 +167,12 @@ void mta_diversion_look_for_routes(struct mta *mta)
         note_link_state(mta, q);
         /* New mail may have bypassed this queue, which is not recorded anywhere. */
         if (!q->wanted)
-            q->wanted = mta_queue_is_diverted(mta, q) && mta_queue_keeps_order(mta, q);
+            q->wanted = mta_queue_is_diverted(mta, q) && q->keeps_order;
         if (!q->wanted || q->open_retry || mta_queue_activation(q) != MTA_ACTIVE)
             continue;
         q->wanted = false;
         mta->route_changes++;
-        if (is_working_and_ordered(mta, q))
+        if (is_working_and_ordered(q))
             fail_back(mta, q);
     }
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
@@ -224,9 +238,15 @@ void mta_diversion_seek_route(struct mta *mta, const struct mta_item *item)
     }
 }
 
+/* The place of an item in its sequence does not depend on its place in the ready list. */
+static int64_t turn_of(const struct mta_item *item)
+{
+    return item->sequence ? item->arrival_ms : item->turn_ms;
+}
+
 static bool goes_before(const struct mta_item *a, const struct mta_item *b)
 {
-    return a->rank != b->rank ? a->rank < b->rank : a->turn_ms <= b->turn_ms;
+    return a->rank != b->rank ? a->rank < b->rank : turn_of(a) <= turn_of(b);
 }
 
 /* Returns true if q may still divert an item that should be sent before `than`. In a queue without
@@ -259,16 +279,23 @@ static bool may_divert_into(const struct mta *mta, const struct mta_queue *from,
     return to->alternate.chosen_at >= began_at || mta_now(mta) < began_at + ROUTES_UNKNOWN_MS;
 }
 
+/* A damaged row stops the loading, and must not stop the queue. */
+bool mta_loading_holds_back(const struct mta_item *item)
+{
+    struct mta_queue *q = item->queue;
+
+    if (!q->ownership.reading || q->ownership.read_at || item->is_distress)
+        return false;
+    q->alternate.awaits_older = true;
+    return true;
+}
+
 bool mta_diversion_holds_back(const struct mta *mta, const struct mta_item *item)
 {
     struct mta_alternate *own = &item->queue->alternate;
 
-    /* After acquiring the queue or missing notifications, this node is still loading older items,
-     * unless a damaged row has stopped the loading. */
-    if (item->queue->ownership.reading && !item->queue->ownership.read_at && !item->is_distress) {
-        own->awaits_older = true;
+    if (mta_loading_holds_back(item))
         return true;
-    }
     LIST_FOR(const struct mta_queue, q, &mta->queues->all, link) {
         if (may_divert_into(mta, q, item->queue) && may_divert_older(q, item)) {
             own->awaits_older = true;

@@ -4,7 +4,6 @@
 
 #include "mta/queue/queue.h"
 
-bool mta_queue_keeps_order(const struct mta *mta, const struct mta_queue *q);
 /* Returns true if the link is down or on probation, or if the connector is paused and has AFTN
  * routes. */
 bool mta_queue_is_diverted(const struct mta *mta, const struct mta_queue *q);
@@ -28,6 +27,9 @@ void mta_diversion_seek_route(struct mta *mta, const struct mta_item *item);
  * queue. mta_diversion_advanced(), an mta_done_fn whose context is the MTA, wakes the queue
  * later. */
 bool mta_diversion_holds_back(const struct mta *mta, const struct mta_item *item);
+/* Returns true if this node is still loading items that may be older than this one, because it has
+ * acquired the queue or missed notifications. mta_diversion_holds_back() includes this test. */
+bool mta_loading_holds_back(const struct mta_item *item);
 void mta_diversion_advanced(void *ctx, int result);
 
 /* These two are in reroute.c, and need a cached item. The first changes no route, so it may be

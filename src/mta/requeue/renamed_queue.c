@@ -51,7 +51,8 @@ static struct mta_item *copy_for(const struct mta_item *item, struct mta_queue *
     list_init(&moved->in_place);
     list_init(&moved->by_id);
     list_init(&moved->by_age);
-    moved->unsorted_slot = 0;
+    memset(moved->heap_slot, 0, sizeof(moved->heap_slot));
+    moved->sequence = NULL;
     moved->queue = to;
     moved->content = NULL;
     moved->rows = NULL;

@@ -130,7 +130,7 @@ static bool may_pause(const struct mta_work *w)
     const struct mta_item *item = w->replaced;
 
     return item->place != MTA_PLACE_TAKEN && !item->refusals && !item->early_retries &&
-           !mta_item_is_suspect(item) && !mta_queue_keeps_order(w->mta, item->queue);
+           !mta_item_is_suspect(item) && !item->queue->keeps_order;
 }
 
 /* Routes each recipient by its own address (R2.12e). False: none can be moved, or not all have been
@@ -296,7 +296,7 @@ static bool may_be_overtaken(const struct mta *mta, const struct mta_item *item)
 {
     if (!item->in_doubt || item->is_overtaken || item->kind != STORE_MESSAGE)
         return false;
-    return item->no_route != mta->route_changes && mta_queue_keeps_order(mta, item->queue);
+    return item->no_route != mta->route_changes && item->queue->keeps_order;
 }
 
 static void log_if_overtaken(struct mta *mta, struct mta_item *item, bool way_back)
@@ -434,7 +434,7 @@ static bool may_share_batch(const struct mta *mta, struct mta_queue *q)
 {
     if (mta_now(mta) >= mta->batch->gathers_until || mta_queue_link_state(q) != MTA_LINK_DOWN)
         return false;
-    return !mta_queue_distress(q) && !mta_queue_keeps_order(mta, q);
+    return !mta_queue_distress(q) && !q->keeps_order;
 }
 
 /* Diverting a queue visits all queues, which would take quadratic time when many peers are down.

@@ -2,6 +2,8 @@
 /* Collects the routed recipients of an object by the queue that they go to, and writes one queue
  * item for each of these groups, with its rank and time of expiry. An item that replaces one in the
  * same queue inherits its attempts and the rest of its state. */
+#include "base/hash.h"
+#include "conf/directory/index/drop_mailbox.h"
 #include "mta/convert/rules.h"
 #include "mta/dedup/resend.h"
 #include "mta/loops/hidden_loops.h"
@@ -197,18 +199,47 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
     return history;
 }
 
+/* Returns the value for mta_item.folder. The MTA does not see folders, but each has one mailbox and
+ * fixed recipients. Mail to different partners therefore does not wait for each other. */
+static uint32_t folder_of(struct mta_work *w, uint32_t recipient)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct conf_object *sender = NULL;
+    uint32_t folder = 0;
+    struct buf key;
+
+    if (w->kind != STORE_MESSAGE || *w->source)
+        return 0;
+    buf_init(&key, LIMIT_ENVELOPE);
+    if (or_address_key(&env->originator.address, &key) == X4_OK)
+        sender = directory_find_address(mta_directory(w->mta), buf_cstr(&key));
+    if (conf_is_drop_mailbox(sender)) {
+        const struct mts_recipient *to = BER_ITEM(env->recipients, struct mts_recipient, recipient);
+
+        (void)or_address_key(&to->name.address, &key);
+        folder = hash32(buf_view(&key)) | 1;
+    }
+    if (key.error == X4_ENOMEM)
+        w->error = X4_ENOMEM;
+    buf_free(&key);
+    return folder;
+}
+
 static void enqueue_part(struct mta_work *w, const struct mta_group *g, size_t first, size_t count)
 {
-    const struct mta_recipients recipients = {
+    struct mta_recipients recipients = {
         .index = g->recipients + first,
         .count = w->kind == STORE_REPORT ? 0 : count,
         .history = history_of(w, g),
     };
-    struct mta_item *item =
-        mta_enqueue_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
+    struct mta_item *item;
 
-    if (item)
-        item->unoffered = recipients.history.form == MTA_FORM_UNOFFERED;
+    recipients.history.folder = recipients.count ? folder_of(w, recipients.index[0]) : 0;
+    item = mta_enqueue_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
+    if (!item)
+        return;
+    item->unoffered = recipients.history.form == MTA_FORM_UNOFFERED;
+    item->folder = (uint32_t)recipients.history.folder;
 }
 
 /* P1 can only defer a transfer as a whole, so each lane needs an item of its own. But a copy that

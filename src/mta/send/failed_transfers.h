@@ -9,3 +9,5 @@
  * transfer began. */
 void mta_count_failed_transfer(struct mta *mta, struct mta_item *item, const struct mta_failed *f,
                                enum mta_encoding_risk risk, int64_t began_ms);
+/* Returns true if the item should take another route after this failure, the last of `tries`. */
+bool mta_seeks_other_route(const struct mta_item *item, const struct mta_failed *f, int tries);

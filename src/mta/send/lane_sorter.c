@@ -4,6 +4,7 @@
 
 #include "base/units.h"
 #include "conf/directory/index/aftn.h"
+#include "mta/queue/sequence.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/routing/routing.h"
 #include "mta/routing/swim_targets.h"
@@ -157,6 +158,8 @@ static void provide_lanes(struct mta *mta, const struct conf_object *gateway,
     if (!q->lanes)
         return;
     q->lanes->mta = mta;
+    if (is_new)
+        mta_queue_resequence(q);
     mta_lanes_set_gateway(q->lanes, gateway);
     if (is_new || !before || may_change_lanes(before, mta_directory(mta))) {
         mta_lanes_reset(q);
@@ -170,6 +173,7 @@ static void remove_lanes(struct mta_queue *q)
     mta_request_cancel(&q->lanes->request);
     free(q->lanes);
     q->lanes = NULL;
+    mta_queue_resequence(q);
     mta_kick(q);
 }
 

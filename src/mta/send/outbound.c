@@ -9,13 +9,13 @@
 #include "mta/convert/content.h"
 #include "mta/convert/extension_encoding.h"
 #include "mta/core/clock.h"
-#include "mta/requeue/diversion.h"
 #include "mta/requeue/item_decision.h"
 #include "mta/routing/internet_mail.h"
 #include "mta/routing/routing.h"
 #include "mta/send/early_retry.h"
 #include "mta/send/failed_transfers.h"
 #include "mta/send/outbound.h"
+#include "mta/send/passing_trial.h"
 #include "mta/send/send.h"
 #include "store/stream.h"
 
@@ -209,7 +209,7 @@ static void came_back_in_place(void *ctx, int result)
 static int commit_instead(struct mta_work **w, bool adapted)
 {
     struct mta_queue *queue = (*w)->replaced->queue;
-    const bool keeps_place = adapted || mta_queue_keeps_order((*w)->mta, queue);
+    const bool keeps_place = adapted || queue->keeps_order;
     const struct mta_done done = {.fn = keeps_place ? came_back_in_place : came, .ctx = queue};
     const int error = mta_item_commit(w, done);
 
@@ -470,6 +470,7 @@ void mta_out_sent(struct mta_out **out)
     mta_flow_succeeded(mta, &o->item->queue->flows[MTA_WAY_OUT], MTA_STAGE_TRANSFER);
     mta_clearance_count_sent(mta, o->item->queue);
     mta_suspects_note_sent(mta, o->item->queue);
+    mta_trial_note_sent(o->item->queue);
     count_sent(o);
     if (o->content.summary)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONVERTED, EV_STR("mts-id", o->mts_id),
@@ -506,8 +507,6 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     int *count = f->refused || f->dropped ? &item->refusals : &item->attempts;
     const int tries = f->uncounted || early_ms ? 0 : ++*count;
     bool patient = item->kind == STORE_REPORT && !f->refused && !f->dropped; /* R4.8c */
-    const bool seeks_route =
-        item->is_distress ? !f->uncounted : f->max_attempts < 0 && tries >= MTA_FAILURES_TO_TELL;
     const bool is_link_at_fault =
         f->broke && probation_applies(&item->queue->flows[MTA_WAY_OUT].probation);
 
@@ -517,12 +516,14 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     }
     if (f->broke && !f->blameless)
         mta_suspects_note_break(mta, item);
-    if ((seeks_route || is_link_at_fault) && mta_item_reroute_refused(mta, item, f))
+    if ((mta_seeks_other_route(item, f, tries) || is_link_at_fault) &&
+        mta_item_reroute_refused(mta, item, f))
         return;
     item->next_ms = mta_retry_time(mta, early_ms ? early_ms : usual_ms);
     mta_queue_move(item, MTA_PLACE_WAITING);
     save_item(mta, item, f->text);
     mta_housekeeping_by(mta, item->next_ms);
+    mta_trial_note_failure(mta, item, f);
 }
 
 static void retry_in_place(struct mta *mta, struct mta_item *item, const struct mta_failed *f)

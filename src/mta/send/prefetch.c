@@ -104,7 +104,7 @@ bool mta_out_is_blocked(const struct mta *mta, const struct mta_queue *queue, en
 
 bool mta_out_is_preparing(const struct mta_queue *queue)
 {
-    const struct mta_item *item = mta_queue_first(queue, MTA_RANK_NON_URGENT);
+    const struct mta_item *item = mta_queue_first_sendable(queue, MTA_RANK_NON_URGENT);
 
     if (queue->lanes && queue->lanes->request)
         return true;

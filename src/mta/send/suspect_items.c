@@ -6,14 +6,13 @@
  * If transfers keep failing, the peer is probably at fault, and reconnecting for further items is
  * pointless. There are three exceptions. A much shorter item is tried, because the others may have
  * been too long for the peer. An item that arrived after the last failure is tried. And every item
- * is tried once if the peer may merely be unable to decode extensions. With keep-order, such an
- * item is still a reason to reconnect, but it does not pass the other items that are no suspects.
+ * is tried once if the peer may merely be unable to decode extensions. An item that is behind in
+ * its sequence is never chosen, but is still a reason to reconnect.
  */
 #include "mta/send/suspect_items.h"
 
 #include "mta/core/clock.h"
 #include "mta/queue/lanes.h"
-#include "mta/requeue/diversion.h"
 
 enum {
     WAIT_MS = 10 * 1000,   /* how long suspects wait after another item has got through */
@@ -58,38 +57,44 @@ static bool deserves_first_attempt(const struct mta_queue *q, const struct mta_i
 
 /* Returns the first ready item that is not a suspect, and is either new or shorter than `below`
  * octets. Returns NULL if there is none. */
-static struct mta_item *first_other(const struct mta_queue *q, enum mta_rank worst, uint64_t below)
+static struct mta_item *first_other(const struct mta_queue *q, enum mta_rank worst, uint64_t below,
+                                    bool must_be_sendable)
 {
-    struct mta_item *item = mta_queue_first(q, worst);
+    unsigned examined = 0;
 
-    for (unsigned n = 0; item && item->rank <= worst && n < SCAN_MAX; n++) {
-        const bool may_succeed = deserves_first_attempt(q, item) || item->content_len < below;
+    for (int rank = 0; rank <= (int)worst; rank++) {
+        LIST_FOR(struct mta_item, item, &q->ready[rank], in_place) {
+            const bool may_succeed = deserves_first_attempt(q, item) || item->content_len < below;
 
-        if (!mta_item_is_suspect(item) && may_succeed)
-            return item;
-        item = mta_queue_after(item);
+            if ((item->is_behind && must_be_sendable) || examined++ >= SCAN_MAX)
+                break;
+            if (!mta_item_is_suspect(item) && may_succeed)
+                return item;
+        }
     }
     return NULL;
 }
 
-static struct mta_item *first_hopeful(const struct mta_queue *q, enum mta_rank worst)
+/* An item that is shorter than this may get through although the last transfers have broken. */
+static uint64_t hopeful_length(const struct mta *mta, const struct mta_queue *q)
 {
-    return first_other(
-        q, worst, q->suspects.count < PEER_FAULT_BREAKS ? UINT64_MAX : q->suspects.shortest / 2);
+    const bool is_peer_at_fault = suspects_wait(mta, q) && q->suspects.count >= PEER_FAULT_BREAKS;
+
+    return is_peer_at_fault ? q->suspects.shortest / 2 : UINT64_MAX;
 }
 
 struct mta_item *mta_out_next(const struct mta *mta, const struct mta_queue *q, enum mta_rank worst)
 {
-    struct mta_item *item = suspects_wait(mta, q) ? first_other(q, worst, UINT64_MAX) : NULL;
+    struct mta_item *item = suspects_wait(mta, q) ? first_other(q, worst, UINT64_MAX, true) : NULL;
     struct mta_item *promising;
 
     if (q->lanes) /* A suspect holds up only its own lane. */
         return mta_lanes_next(q, worst);
     if (!item)
-        return mta_queue_first(q, worst);
-    if (item->is_distress || mta_queue_keeps_order(mta, q))
+        return mta_queue_first_sendable(q, worst);
+    if (item->is_distress)
         return item;
-    promising = first_hopeful(q, worst);
+    promising = first_other(q, worst, hopeful_length(mta, q), true);
     return promising ? promising : item;
 }
 
@@ -99,7 +104,8 @@ void mta_suspects_step_aside(struct mta *mta, const struct mta_item *item)
 
     if (item->queue->lanes)
         return;
-    while ((first = mta_queue_first(item->queue, MTA_RANK_NON_URGENT))->rank < item->rank) {
+    while ((first = mta_queue_first_sendable(item->queue, MTA_RANK_NON_URGENT))->rank <
+           item->rank) {
         first->next_ms = mta_retry_time(mta, ASIDE_MS);
         mta_queue_move(first, MTA_PLACE_WAITING);
         mta_housekeeping_by(mta, first->next_ms);
@@ -108,6 +114,5 @@ void mta_suspects_step_aside(struct mta *mta, const struct mta_item *item)
 
 bool mta_out_should_reconnect(const struct mta *mta, const struct mta_queue *q)
 {
-    return suspects_wait(mta, q) ? first_hopeful(q, MTA_RANK_NON_URGENT) != NULL
-                                 : first_other(q, MTA_RANK_NON_URGENT, UINT64_MAX) != NULL;
+    return first_other(q, MTA_RANK_NON_URGENT, hopeful_length(mta, q), false) != NULL;
 }

@@ -56,6 +56,7 @@ struct mta_history {
     bool is_distress;       /* an ATS message with the priority SS */
     bool answers_distress;  /* a distress receipt: handled like distress, but raises no alert */
     bool is_courtesy_copy;  /* a forwarded copy of a message that the mailbox has also kept */
+    int64_t folder;         /* see struct mta_item */
     int64_t borrowed;       /* spoofed senders; see struct mta_senders */
     struct ber_optint rank; /* enum mta_rank, if set by an operator */
     int64_t entered_ms;     /* when the item was moved to this queue; 0 if never moved */

@@ -35,6 +35,8 @@ class Network:
         settings = {'alert-grace': 0}
         if fault == 'never-reads':
             settings['answer-timeout'] = 10
+        if fault == 'narrow' and keeps_order:  # Only air traffic may pass a message that is at fault.
+            to_paris['aftn-routes'] = ['LF']
         with STARTING:
             self.london = scenario.mta(london, site(london, [(paris, to_paris), *backup], server=settings,
                                                     **{'keep-order': keeps_order})).start()

@@ -447,49 +447,129 @@ static void what_does_not_fit_is_refused_at_the_start(void **state)
 
 /* ---- keep-order ------------------------------------------------------------------------------ */
 
-static void in_order_one_holds_up_the_others_only_for_a_while(void **state)
+static struct site *ordered_start(struct choker *c, enum fault fault, bool is_folder)
 {
-    static const enum fault faults[] = {HANGS_UP, ABORTS, JEOPARDIZED, HANGS_UP_AT_END};
+    struct site *a = choker_start(c, fault,
+                                  is_folder ? "resume-transfers: false"
+                                            : "keep-order: true, resume-transfers: false");
+
+    if (is_folder)
+        site_change_object(a, a->mailbox, "{\"drop-folders\": true}");
+    return a;
+}
+
+static void in_order_one_keeps_its_place_however_long_it_fails(void **state)
+{
+    static const enum fault faults[] = {HANGS_UP, ABORTS, JEOPARDIZED, HANGS_UP_AT_END,
+                                        REFUSES_AT_END};
     static struct choker c;
 
     (void)state;
-    for (size_t i = 0; i < sizeof(faults) / sizeof(*faults); i++) {
-        struct site *a = choker_start(&c, faults[i], "keep-order: true, resume-transfers: false");
+    for (size_t i = 0; i < 2 * sizeof(faults) / sizeof(*faults); i++) {
+        struct site *a = ordered_start(&c, faults[i / 2], i % 2);
 
         site_send(a, &(struct parcel){.octets = 9 * KIB});
         site_send(a, &short_one);
         pair_advance(c.pair, 10 * SECOND);
-        assert_int_equal(c.chokes, 4);
-        assert_int_equal(c.whole, 0);
+        assert_in_range(c.chokes, 3, 5);
         site_send(a, &(struct parcel){.octets = 100, .priority = MTS_URGENT});
-        pair_advance(c.pair, 3 * SECOND / 2);
+        site_send(a, &(struct parcel){.octets = 100, .priority = MTS_NON_URGENT});
+        pair_advance(c.pair, 10 * SECOND);
+        assert_int_equal(c.whole, 2);
+        pair_advance(c.pair, 30 * MINUTE);
+        site_restart(a);
+        pair_advance(c.pair, 30 * MINUTE);
+        assert_int_equal(c.whole, 2);
+        assert_in_range(c.chokes, 10, 120);
+        c.takes = MIB;
+        pair_advance(c.pair, 11 * MINUTE);
+        assert_int_equal(c.whole, 4);
+        assert_true(c.last_whole < KIB);
+        choker_end(&c);
+    }
+}
+
+#define AIR_TRAFFIC "aftn-routes: [LF], resume-transfers: false"
+
+static void air_traffic_passes_messages_that_are_at_fault(void **state)
+{
+    static const enum fault faults[] = {HANGS_UP, ABORTS, HANGS_UP_AT_END, REFUSES_AT_END};
+    static struct choker c;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(faults) / sizeof(*faults); i++) {
+        struct site *a = choker_start(&c, faults[i], AIR_TRAFFIC);
+
+        site_send(a, &(struct parcel){.octets = 9 * KIB});
+        site_send(a, &(struct parcel){.octets = 9 * KIB});
+        site_send(a, &short_one);
+        pair_advance(c.pair, 20 * SECOND);
+        assert_int_equal(c.whole, 0);
+        pair_advance(c.pair, 3 * MINUTE);
         assert_int_equal(c.whole, 1);
-        pair_advance(c.pair, MINUTE);
+        site_send(a, &short_one);
+        pair_advance(c.pair, 5 * SECOND);
         assert_int_equal(c.whole, 2);
         choker_end(&c);
     }
 }
 
-static void in_order_a_long_one_has_more_attempts_up_to_a_limit(void **state)
+static void air_traffic_stays_in_order_while_everything_is_refused(void **state)
 {
-    static const struct {
-        size_t kib;
-        unsigned in_place;
-    } cases[] = {{20, 15}, {300, 105}};
+    enum { COUNT = 4 };
     static struct choker c;
+    struct site *a = choker_start(&c, REFUSES_AT_END, AIR_TRAFFIC);
 
     (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-        struct site *a = choker_start(&c, HANGS_UP, "keep-order: true, resume-transfers: false");
-
-        site_send(a, &(struct parcel){.octets = cases[i].kib * KIB});
-        site_send(a, &short_one);
-        for (int ms = 0; ms < 10 * MINUTE && !c.whole; ms += SECOND)
-            pair_advance(c.pair, SECOND);
-        assert_int_equal(c.whole, 1);
-        assert_in_range(c.chokes, cases[i].in_place + 1, cases[i].in_place + 3);
-        choker_end(&c);
+    c.takes = 0;
+    for (size_t n = 1; n <= COUNT; n++)
+        site_send(a, &(struct parcel){.octets = n * KIB});
+    pair_advance(c.pair, 20 * MINUTE + SECOND / 2);
+    c.takes = MIB;
+    sim_distance(c.pair->net, 50);
+    for (size_t n = 1; n <= COUNT; n++) {
+        for (int ms = 0; ms < 10 * MINUTE && c.whole < n; ms += 10)
+            pair_advance(c.pair, 10);
+        assert_int_equal(c.last_whole / KIB, n);
     }
+    choker_end(&c);
+}
+
+static void a_folder_waits_only_for_its_own_files(void **state)
+{
+    static struct choker c;
+    struct site *a = ordered_start(&c, REFUSES_AT_END, true);
+
+    (void)state;
+    site_send(a, &(struct parcel){.octets = 9 * KIB});
+    site_send(a, &short_one);
+    site_send_to(a, "/S=Carol/PRMD=BISTRO/ADMD= /C=FR/", &short_one);
+    pair_advance(c.pair, SECOND / 2);
+    assert_int_equal(c.whole, 1);
+    site_change_object(a, a->mailbox, "{\"drop-folders\": false}");
+    site_send(a, &short_one);
+    pair_advance(c.pair, SECOND / 2);
+    assert_int_equal(c.whole, 2);
+    assert_int_equal(site_queued(a), 2);
+    choker_end(&c);
+}
+
+static void in_order_follows_a_change_of_the_setting(void **state)
+{
+    static struct choker c;
+    struct site *a = choker_start(&c, REFUSES_AT_END, "");
+
+    (void)state;
+    site_send(a, &(struct parcel){.octets = 9 * KIB});
+    pair_advance(c.pair, SECOND);
+    site_change(a, "{\"keep-order\": true}");
+    site_send(a, &short_one);
+    pair_advance(c.pair, MINUTE);
+    assert_int_equal(c.whole, 0);
+    site_change(a, "{\"keep-order\": false}");
+    pair_advance(c.pair, SECOND);
+    assert_int_equal(c.whole, 1);
+    choker_end(&c);
 }
 
 static void in_order_only_what_is_more_urgent_goes_beside_a_transfer(void **state)
@@ -537,22 +617,6 @@ static void in_order_a_broken_transfer_is_not_overtaken(void **state)
     }
 }
 
-static void in_order_a_refused_message_keeps_its_place_for_some_seconds(void **state)
-{
-    static struct choker c;
-    struct site *a = choker_start(&c, REFUSES_AT_END, "keep-order: true");
-
-    (void)state;
-    site_send(a, &(struct parcel){.octets = 9 * KIB});
-    site_send(a, &short_one);
-    pair_advance(c.pair, 9 * SECOND / 2);
-    assert_int_equal(c.chokes, 5);
-    assert_int_equal(c.whole, 0);
-    pair_advance(c.pair, SECOND);
-    assert_int_equal(c.whole, 1);
-    choker_end(&c);
-}
-
 static void in_order_new_mail_does_not_pass_the_backlog_of_an_outage(void **state)
 {
     enum { BACKLOG = 30 };
@@ -572,8 +636,7 @@ static void in_order_new_mail_does_not_pass_the_backlog_of_an_outage(void **stat
     site_send(a, &short_one);
     sim_distance(c.pair->net, 10);
     await_short_message(&c);
-    /* Only the messages whose own transfers have failed may be left. */
-    assert_true(c.whole > BACKLOG - 6);
+    assert_int_equal(c.whole, BACKLOG + 1);
     choker_end(&c);
 }
 
@@ -691,11 +754,13 @@ int main(void)
         cmocka_unit_test(its_calls_do_not_put_off_the_planned_attempt),
         cmocka_unit_test(its_calls_cause_no_storm),
         cmocka_unit_test(what_does_not_fit_is_refused_at_the_start),
-        cmocka_unit_test(in_order_one_holds_up_the_others_only_for_a_while),
-        cmocka_unit_test(in_order_a_long_one_has_more_attempts_up_to_a_limit),
+        cmocka_unit_test(in_order_one_keeps_its_place_however_long_it_fails),
+        cmocka_unit_test(air_traffic_passes_messages_that_are_at_fault),
+        cmocka_unit_test(air_traffic_stays_in_order_while_everything_is_refused),
+        cmocka_unit_test(a_folder_waits_only_for_its_own_files),
+        cmocka_unit_test(in_order_follows_a_change_of_the_setting),
         cmocka_unit_test(in_order_only_what_is_more_urgent_goes_beside_a_transfer),
         cmocka_unit_test(in_order_a_broken_transfer_is_not_overtaken),
-        cmocka_unit_test(in_order_a_refused_message_keeps_its_place_for_some_seconds),
         cmocka_unit_test(in_order_new_mail_does_not_pass_the_backlog_of_an_outage),
         cmocka_unit_test(refused_distress_uses_one_retry_in_each_interval),
         cmocka_unit_test(distress_does_not_flood_a_frozen_peer),

@@ -54,11 +54,11 @@ static bool is_next(const struct x400_assoc *a, const struct mta_item *item)
 {
     const struct mta_item *first = mta_out_next(a->x->mta, item->queue, x400_worst_rank(a));
 
-    if (!first || first->rank != item->rank)
+    if (!first || first->rank != item->rank || item->is_behind)
         return false;
     if (first != item && first->is_distress)
         return false;
-    if (mta_queue_first(item->queue, x400_worst_rank(a))->rank != item->rank)
+    if (mta_queue_first_sendable(item->queue, x400_worst_rank(a))->rank != item->rank)
         return false;
     return !mta_item_is_suspect(item) || mta_item_is_suspect(first);
 }

@@ -7,8 +7,9 @@
  * A running transfer cannot be put aside for another, so long transfers also leave the connector's
  * last association free for short ones.
  *
- * With keep-order nothing overtakes within a rank, and only a more urgent item may begin beside a
- * running transfer. A queue with lanes keeps the order of each lane instead (mta/queue/lanes.h). */
+ * Nothing overtakes within a sequence (mta/queue/sequence.h). With keep-order, only a more urgent
+ * item may begin beside a running transfer. A queue with lanes keeps the order of each lane instead
+ * (mta/queue/lanes.h). */
 #include "connector/x400/transfer/transfer.h"
 
 #include "base/units.h"
@@ -98,6 +99,8 @@ bool x400_is_one_too_many(const struct x400_connector *c, const struct mta_item 
 
     if (x400_sends_in_order(c))
         return must_wait_in_order(c, item);
+    if (item->sequence && mta_loading_holds_back(item))
+        return true;
     if (item->content_len < SHORT || limit < 2)
         return false;
     LIST_FOR(const struct x400_assoc, a, &c->associations, in_connector) {
@@ -131,7 +134,7 @@ static struct mta_item *shortest_from(struct mta_item *best)
 
     for (unsigned n = 0; n < SEARCHED_MAX && best->content_len >= SHORT; n++) {
         item = mta_queue_after(item);
-        if (!item || item->rank != best->rank)
+        if (!item || item->rank != best->rank || item->is_behind)
             break;
         if (is_much_shorter(item, best->content_len) && may_overtake(item))
             best = item;
@@ -143,18 +146,17 @@ struct mta_item *x400_next_item(const struct x400_connector *c, enum mta_rank wo
 {
     struct mta_item *item = mta_out_next(c->x->mta, c->base.queue, worst);
 
-    if (item && x400_sends_in_order(c))
-        return must_wait_in_order(c, item) ? NULL : item;
-    if (!item || item->content_len < SHORT ||
-        (!short_ones_go_first(c) && !x400_is_one_too_many(c, item)))
-        return item;
-    item = shortest_from(item);
+    if (!item)
+        return NULL;
+    if (!x400_sends_in_order(c) && item->content_len >= SHORT &&
+        (short_ones_go_first(c) || x400_is_one_too_many(c, item)))
+        item = shortest_from(item);
     return x400_is_one_too_many(c, item) ? NULL : item;
 }
 
 bool x400_keeps_one_free(const struct x400_connector *c, enum mta_rank worst)
 {
-    return mta_queue_first(c->base.queue, worst) && !x400_next_item(c, worst);
+    return mta_queue_first_sendable(c->base.queue, worst) && !x400_next_item(c, worst);
 }
 
 /* ---- transfers ------------------------------------------------------------------------------- */

@@ -16,8 +16,6 @@ enum {
     AGAIN_TRIES = 10, /* after lost associations, with a delay that quadruples each time */
     QUIET_MS = 500,   /* An association that has been idle for this long may have died unnoticed. */
     LINK_TEST_MS = 2 * MINUTE_MS, /* longer than it takes to detect a dead peer */
-    STALLED_MS = 30 * SECOND_MS,  /* shorter than it takes to detect a dead peer */
-    FULL_PACKET = 1024,           /* A shorter APDU fits into one packet on any usual path. */
 };
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -305,31 +303,20 @@ static int64_t again_after(const struct x400_connector *c, const struct mta_item
     return delay < longest ? delay : longest;
 }
 
-/* A path with a wrong MTU lets binds and short messages pass, and silently drops full packets. */
-static bool may_be_too_long_for_path(const struct x400_assoc *a)
-{
-    const bool has_stalled = x400_now(a->x) - a->tcp_link.heard_at >= STALLED_MS;
-
-    return has_stalled && mta_out_len(a->out) >= FULL_PACKET && x400_is_on_probation(a->connector);
-}
-
-/* After so many failures the item itself is probably at fault, and must not block its queue. A
- * long one is allowed more, because it meets more breaks by chance. An AFTN gateway gets on with a
- * text part by part although each transfer breaks or times out, and P1 does not show that. */
+/* A sequence keeps the place of an ordinary message, so that it can wait for its retry like any
+ * other. The other items of an ordered queue get a few immediate retries. An AFTN gateway gets on
+ * with a text part by part although each transfer breaks or times out, and P1 does not show that.
+ */
 bool x400_send_keeps_place(const struct x400_assoc *a)
 {
-    enum { OCTETS_PER_EXTRA = 2 * KIB, EXTRAS_MAX = 100 };
     const struct mta_item *item = mta_out_item(a->out);
-    const uint64_t extras = item->content_len / OCTETS_PER_EXTRA;
 
     if (a->is_skipped || x400_has_waited_for_circuit(a))
         return true;
-    if (item->breaks || may_be_too_long_for_path(a))
+    if (!a->connector->profile.keeps_order || item->sequence || item->passing || item->breaks)
         return false;
-    if (item->is_distress && item->retries_in_place >= DISTRESS_RETRIES_IN_PLACE)
-        return false;
-    return a->connector->profile.keeps_order &&
-           item->retries_in_place < RETRIES_IN_PLACE + (extras < EXTRAS_MAX ? extras : EXTRAS_MAX);
+    return item->retries_in_place <
+           (item->is_distress ? DISTRESS_RETRIES_IN_PLACE : RETRIES_IN_PLACE);
 }
 
 /* After an abort or a discard, the unsent octets may be only those of that request. */

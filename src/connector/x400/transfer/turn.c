@@ -19,16 +19,14 @@ static int64_t own_priority(const struct x400_assoc *a)
     static const int64_t priority[MTA_RANKS] = {[MTA_RANK_URGENT] = X400_PLEASE_URGENT,
                                                 [MTA_RANK_NORMAL] = X400_PLEASE_NORMAL,
                                                 [MTA_RANK_NON_URGENT] = X400_PLEASE_NON_URGENT};
+    const struct mta_item *first;
 
     if (!connector_sendable(&a->connector->base) ||
         mta_out_is_blocked(a->x->mta, a->connector->base.queue, x400_worst_rank(a)) ||
         (!a->out && x400_keeps_one_free(a->connector, x400_worst_rank(a))))
         return INT64_MAX;
-    for (int rank = 0; rank < MTA_RANKS && rank <= (int)x400_worst_rank(a); rank++) {
-        if (!list_empty(&a->connector->base.queue->ready[rank]))
-            return priority[rank];
-    }
-    return INT64_MAX;
+    first = mta_queue_first_sendable(a->connector->base.queue, x400_worst_rank(a));
+    return first ? priority[first->rank] : INT64_MAX;
 }
 
 /* ---- we have it ------------------------------------------------------------------------------ */

@@ -8,6 +8,7 @@
 #include "management/monitor/connector_condition.h"
 #include "management/queue/queue.h"
 #include "management/queue/statistics.h"
+#include "mta/queue/sequence.h"
 
 enum { MINUTES_PER_HOUR = 60, DISTRESS_GRACE_MS = 10 * SECOND_MS };
 
@@ -154,6 +155,22 @@ bool cannot_collect(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* Adds the message that later mail is waiting for to an alert, if there still is one. */
+static void name_blocking_item(const struct subject *s, struct finding *f, int64_t id)
+{
+    const struct mta_item *item = mta_find_item(s->c->p.mta, id);
+    const size_t followers = item ? mta_sequence_followers(item) : 0;
+    const char *mts_id = followers ? mta_sequence_failed_id(item) : NULL;
+
+    if (!followers || !f->text)
+        return;
+    f->text =
+        TEXT("%s. Item %lld%s%s%s blocks %zu later message%s, which must stay in order. To let "
+             "later mail pass, run: x400ctl queue hold %lld",
+             f->text, (long long)id, mts_id ? " (" : "", mts_id ? mts_id : "", mts_id ? ")" : "",
+             followers, plural(followers), (long long)id);
+}
+
 /* All three rules "late-PRIORITY" use this function. If the connector is stopped or closed, that
  * alert already explains the delay, and only urgent mail gets an entry of its own. */
 bool mail_is_late(const struct subject *s, struct finding *f)
@@ -184,6 +201,7 @@ bool mail_is_late(const struct subject *s, struct finding *f)
     f->text = TEXT("%zu %s message%s older than %lld min, oldest %s%s", f->count,
                    control_rank_name(rank), plural(f->count), minutes, duration_text(age_ms, age),
                    partner_collects ? ". The partner has not collected its mail" : "");
+    name_blocking_item(s, f, n->rank[rank].blocking_item);
     offer_items(s, f, TEXT("priority:%s age>%lldm -state:held", control_rank_name(rank), minutes),
                 "reroute");
     return true;

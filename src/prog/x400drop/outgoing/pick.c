@@ -30,7 +30,7 @@ enum { WATCHED_MAX = 100000 };
 
 struct candidate {
     struct watched_file *seen; /* an entry of partner.watched */
-    struct timespec modified;
+    struct timespec modified, changed;
     enum ats_priority priority;
     bool must_wait, is_new;
 };
@@ -42,6 +42,8 @@ struct listing {
     pick_fn *take;
     struct watched_files watched; /* becomes partner.watched; see update_observation() */
     struct buf candidates;
+    struct timespec
+        unsettled;          /* the earliest change time of a file that has not settled; 0: none */
     unsigned held;          /* a bit for each ATS priority that is held back */
     struct failure problem; /* why the first unsendable file cannot be sent */
     struct failure skipped; /* likewise, for the files that are held because of their names */
@@ -277,6 +279,20 @@ static int examine_ats_file(struct drop *d, struct listing *s, struct watched_fi
     return X4_OK;
 }
 
+static int compare_times(struct timespec a, struct timespec b)
+{
+    if (a.tv_sec != b.tv_sec)
+        return a.tv_sec < b.tv_sec ? -1 : 1;
+    return a.tv_nsec < b.tv_nsec ? -1 : a.tv_nsec > b.tv_nsec;
+}
+
+/* A listing can miss a file that is created meanwhile, and yet show a later file. That later file
+ * settles a round sooner, and must wait. A file that keeps changing delays no other. */
+static bool follows_unsettled_file(const struct listing *s, const struct candidate *c)
+{
+    return s->unsettled.tv_sec && compare_times(s->unsettled, c->changed) < 0;
+}
+
 /* Checks one name in "out". Links are never sent, because they could point to files that only
  * x400drop may read. */
 static int examine_file(struct drop *d, int folder, const char *name, void *listing)
@@ -316,15 +332,21 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
     }
     if (d->station && S_ISREG(about.st_mode) && about.st_nlink == 1)
         return examine_ats_file(d, s, seen, hold_reason != NULL);
-    if (hold_reason || !has_settled(d, s, seen, "settle"))
+    if (hold_reason)
         return X4_OK;
+    if (!has_settled(d, s, seen, "settle")) {
+        if (!seen->has_changed &&
+            (!s->unsettled.tv_sec || compare_times(about.st_ctim, s->unsettled) < 0))
+            s->unsettled = about.st_ctim;
+        return X4_OK;
+    }
     if (!S_ISREG(about.st_mode)) {
         note_problem(s, name,
                      S_ISLNK(about.st_mode) ? "the file is a symbolic link" : "not a regular file");
     } else if (about.st_nlink > 1) {
         note_problem(s, name, "the file has more than one hard link");
     } else {
-        const struct candidate candidate = {seen, about.st_mtim};
+        const struct candidate candidate = {seen, about.st_mtim, about.st_ctim};
 
         buf_append(&s->candidates, &candidate, sizeof(candidate));
     }
@@ -500,19 +522,19 @@ static int take_in_order(struct drop *d, struct listing *s, const struct candida
     return error;
 }
 
-/* A station's candidates have no modification times, so they are sorted by name. */
+/* Programs that copy files often round or set the modification time. The kernel's change time then
+ * shows which file came first. A station's candidates have no times, so they are sorted by name. */
 static int oldest_first(const void *x, const void *y)
 {
     const struct candidate *a = x;
     const struct candidate *b = y;
+    int order = compare_times(a->modified, b->modified);
 
     if ((a->priority == ATS_SS) != (b->priority == ATS_SS))
         return a->priority == ATS_SS ? -1 : 1;
-    if (a->modified.tv_sec != b->modified.tv_sec)
-        return a->modified.tv_sec < b->modified.tv_sec ? -1 : 1;
-    if (a->modified.tv_nsec != b->modified.tv_nsec)
-        return a->modified.tv_nsec < b->modified.tv_nsec ? -1 : 1;
-    return strverscmp(a->seen->name, b->seen->name);
+    if (!order)
+        order = compare_times(a->changed, b->changed);
+    return order ? order : strverscmp(a->seen->name, b->seen->name);
 }
 
 int pick_fail_if_misplaced(struct drop *d, int folder, const char *name, void *place)
@@ -557,6 +579,8 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
             break;
         }
         if (partner->waits_for_worker && d->overtake != OVERTAKE_ALL)
+            break;
+        if (follows_unsettled_file(&s, &candidates[i]))
             break;
         error = take_in_order(d, &s, &candidates[i]);
     }

@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The files of a drop folder reach their partner in the order of writing, with default settings."""
+import os
+
+import pytest
+
+from harness.api import Api
+from harness.drop import Drop, order
+from harness.mta import wait_for
+from harness.site import Place, site
+from upgrade.clock import Calendar
+
+pytestmark = pytest.mark.unrecorded
+
+TRANSFER_FAILED = 20023
+MINUTE = 60
+
+
+class Partners:
+    def __init__(self, world, prefix=()):
+        here, there = Place('london'), Place('paris', country='FR')
+        self.london = world.mta(here, site(here, [there]), prefix=prefix).start()
+        self.paris = world.mta(there, site(there, [here]), prefix=prefix).start()
+        self.sender = Drop(self.london, 'ann', {'paris': there.user('bob')})
+        self.receiver = Drop(self.paris, 'bob', {'london': here.user('ann')})
+
+    def set_disk_full(self, is_full):
+        self.paris.ctl('set', self.paris.place.server, f'minimum-free-disk={64 << 20 if is_full else ""}')
+
+    def received(self, count):
+        self.paris.wait_messages('bob', count)
+        return [octets for octets, _ in self.receiver.once().take('london')]
+
+
+def test_a_backlog_arrives_in_order(world):
+    x, count = Partners(world), 40
+    x.london.ctl('connector', 'pause', 'to paris')
+    for n in range(count):
+        x.sender.put('paris', f'{n}.edi', order(n))
+    x.sender.once()
+    x.london.restart().ctl('connector', 'resume', 'to paris')
+    assert x.received(count) == [order(n) for n in range(count)]
+
+
+def test_the_alert_names_the_file_that_blocks_the_others(world, tmp_path):
+    calendar = Calendar(tmp_path / 'calendar')
+    x = Partners(world, calendar.prefix)
+    x.set_disk_full(True)
+    for n in range(3):
+        x.sender.put('paris', f'{n}.edi', order(n))
+    x.sender.once()
+    x.london.wait_event(TRANSFER_FAILED)
+    calendar.advance(31 * MINUTE)
+
+    def blocked():
+        return [a['text'] for a in Api(x.london).get('/v1/attention') if 'blocks 2 later' in a['text']]
+    [text] = wait_for(blocked, 'the alert for late mail')
+    first = min(x.london.queue(), key=lambda item: int(item['id']))
+    assert f'Item {first["id"]} ({first["mts-id"]})' in text and f'queue hold {first["id"]}' in text
+    assert {event['fields']['mts-id'] for event in x.london.events(TRANSFER_FAILED)} == {first['mts-id']}
+
+    wait_for(lambda: x.london.run('queue', 'hold', first['id'])[0] == 0, 'the first file is held')
+    x.set_disk_full(False)
+    calendar.advance(5 * MINUTE)
+    assert x.received(2) == [order(1), order(2)]
+
+
+def test_equal_modification_times_keep_the_order_of_writing(world):
+    mta = world.single()
+    drop = Drop(mta, 'ann', {'self': mta.place.user('ann')})
+    changed_ns = 0
+    for n, name in enumerate(('ORDERS.edi', 'ORDCHG.edi')):
+        path = drop.put('self', name, order(n))
+        wait_for(lambda: os.utime(path, (1e9, 1e9)) or path.stat().st_ctime_ns > changed_ns, 'a clock tick')
+        changed_ns = path.stat().st_ctime_ns
+    assert [octets for octets, _ in drop.once().once().take('self')] == [order(0), order(1)]
+
+
+def test_a_partner_may_be_named_by_its_contact(world):
+    mta = world.single()
+    mta.ctl('add', 'contact', 'Luc Dupont', mta.place.user('bob'))
+    drop = Drop(mta, 'ann', {'dupont': 'Luc Dupont'})
+    drop.put('dupont', 'order.edi')
+    mta.send(mta.place.user('bob'), [mta.place.user('ann')])
+    drop.once()
+    assert len(mta.wait_messages('bob', 1)) == 1 and len(drop.take('dupont')) == 1
+
+    drop.configure(partners={'dupont': {'addresses': ['Luc Dupond']}})
+    assert "'Luc Dupond' in the addresses of dupont is neither" in str(drop.run('-t'))
