@@ -54,10 +54,10 @@ static json_t *time_of(const char *cell, const struct conf_spot *spot)
 /* Exchange writes digits, and a spreadsheet the words of its own language. */
 static json_t *truth_of(const char *cell)
 {
-    if (words_index("1|x|y|wahr|vrai|verdadero|vero|waar", cell) >= 0)
+    if (words_index("1|1.0|x|y|wahr|vrai|verdadero|vero|waar", cell) >= 0)
         return json_true();
-    return words_index("0|n|falsch|faux|falso|onwaar", cell) >= 0 ? json_false()
-                                                                  : json_string(cell);
+    return words_index("0|0.0|n|falsch|faux|falso|onwaar", cell) >= 0 ? json_false()
+                                                                      : json_string(cell);
 }
 
 /* Scripts write 1200.0 in a column that has empty cells. "1.000" may be a thousand, and is refused.
