@@ -100,6 +100,8 @@ static bool took_two_routes(const struct sim_world *w, int peer, const struct cr
 {
     const bool is_cluster = sim_site_members(w->plan, second->begun->node) > 1;
 
+    if (second->arrived->peer != first->arrived->peer) /* They parted at an earlier node. */
+        return true;
     if (peer != ANY_PEER)
         return first->was_offered_elsewhere || second->was_offered_elsewhere ||
                (first->was_rerouted && is_cluster);
@@ -126,10 +128,9 @@ static bool excuse_overtaking(struct sim_world *w, unsigned serial, int peer,
     return sim_excuse_disk_between(w, passing->node, first->arrived->at, passing->at);
 }
 
-/* Letters that arrive from different peers at about the same time have no order. */
 static bool has_overtaken(const struct crossing *second, const struct crossing *first)
 {
-    if (!has_crossed(second) || second->arrived->peer != first->arrived->peer)
+    if (!has_crossed(second))
         return false;
     return second->arrived > first->arrived && second->begun < first->sent;
 }

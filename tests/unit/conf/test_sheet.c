@@ -205,7 +205,7 @@ static void plain_sheets(void **state)
          "changed mailbox ann, away-from: 2030-02-01, away-until: 2030-12-24 18:00\n"},
         {"name,member of\nbob,sales\nann,sales\n", ""},
         {"name,quota\nann,1200.0\n", "changed mailbox ann, quota: 1200\n"},
-        {"name,disabled\nann,1.0\n", "changed mailbox ann, disabled: true\n"},
+        {"name,enabled\nann,0.0\n", "changed mailbox ann, enabled: false\n"},
         {"name,member of\nbob,~DEL\n", "changed list sales, members: ann\n"},
         {"name,note\nann,\"Bob\" says 5\" is enough\n",
          "changed mailbox ann, note: \"Bob\" says 5\" is enough\n"},

@@ -41,9 +41,9 @@ struct partner {
     const char *name; /* also the name of its folder */
     struct conf_object settings;
     struct or_address *addresses;
-    size_t address_count;              /* 0 only for the pseudo partner "unknown" */
-    json_t *configured_addresses;      /* as in the configuration; may be AFTN addresses */
-    const char *unmapped_aftn_address; /* set to the first address if x400d cannot map it */
+    size_t address_count;           /* 0 only for the pseudo partner "unknown" */
+    json_t *configured_addresses;   /* as in the configuration; may be names or AFTN addresses */
+    const char *unresolved_address; /* an address or name that x400d cannot resolve */
 
     struct watched_files watched; /* the state of each file in "out"; see pick.c */
     bool was_listed;              /* "out" has been read since x400drop started. */

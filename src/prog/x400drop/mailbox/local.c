@@ -188,15 +188,15 @@ int local_map_aftn_address(struct client *client, const char *aftn_address, json
 
 int partner_check_address(struct drop *d, const struct partner *partner)
 {
-    if (partner->unmapped_aftn_address && !conf_is_aftn_address(partner->unmapped_aftn_address))
+    if (partner->unresolved_address && !conf_is_aftn_address(partner->unresolved_address))
         return drop_fail(d, X4_ECONFIG,
                          "'%s' in the addresses of %s is neither an O/R address nor a contact; see "
                          "x400ctl people",
-                         partner->unmapped_aftn_address, partner->name);
-    if (partner->unmapped_aftn_address)
+                         partner->unresolved_address, partner->name);
+    if (partner->unresolved_address)
         return drop_fail(d, X4_ECONFIG,
                          "the address of %s cannot be mapped; see x400ctl aftn map %s",
-                         partner->name, partner->unmapped_aftn_address);
+                         partner->name, partner->unresolved_address);
     if (partner == d->station &&
         partner_with_address(d, x4_json_text(d->client->mailbox, "address")) != partner)
         return drop_fail(d, X4_ECONFIG, "%s is not the first address of the mailbox",
@@ -209,7 +209,7 @@ static int resolve_addresses(struct drop *d, struct partner *partner)
 {
     int error = X4_OK;
 
-    partner->unmapped_aftn_address = NULL;
+    partner->unresolved_address = NULL;
     for (size_t n = 0; !error && n < partner->address_count; n++) {
         const char *text = json_string_value(json_array_get(partner->configured_addresses, n));
         const bool is_aftn = conf_is_aftn_address(text);
@@ -222,7 +222,7 @@ static int resolve_addresses(struct drop *d, struct partner *partner)
         if (address)
             error = partner_set_address(d, partner, n, json_string_value(address));
         else if (n == 0 || !is_aftn)
-            partner->unmapped_aftn_address = text;
+            partner->unresolved_address = text;
         json_decref(address);
     }
     return error;
