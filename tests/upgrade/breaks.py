@@ -43,6 +43,7 @@ BREAKS = {
     'The default of `connect-from` is `public-address`': [('classes', 'connect-from/default')],
     'A connector keeps the source address that its partner has accepted': [],
     'Older connectors get the defaults of `body-parts` and `keep-order`': [],
+    'Drop folders keep their order': [],
     'A second copy of a gateway or of drop folders stays refused': [],
     'Tracking keeps 62 days': [('classes', 'tracking-retention/default')],
     'The mail API has new words for the delivery status': [
