@@ -59,6 +59,8 @@ BREAKS = {
     'A message that may have left has exit status 8': [],
     'A held repeat never leaves by itself': [],
     'A store that has been copied is refused': [],
+    'A restart cancels a delayed deletion': [],
+    '`mailbox delete MAILBOX --filter` reports like other bulk commands': [],
 }
 
 
