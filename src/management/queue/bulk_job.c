@@ -42,6 +42,7 @@ enum {
 struct job_item {
     int64_t id; /* first, for compare_int64() */
     bool held;  /* by this job */
+    bool stays; /* The preview has found that a reroute would not move it. */
 };
 
 static struct job_item *items_of(const struct job *job)
@@ -190,10 +191,39 @@ static void end_selection(struct job *job)
         qsort(job->items.p, job->count, sizeof(struct job_item), compare_int64);
         job->first_id = items_of(job)->id;
     }
-    if (job->is_dry_run)
+    if (job->is_dry_run && job->command.action == ADMIN_QUEUE_REROUTE && !job->has_tried_routes)
+        task_wake_in(job, 0);
+    else if (job->is_dry_run)
         count_addresses(job);
     else
         become_selected(job);
+}
+
+/* The preview of a reroute makes a pass over the items, in which it tries their routes. Afterwards
+ * the items that would move are selected again. */
+static void drop_items_that_stay(struct job *job)
+{
+    struct buf tried = job->items;
+    const struct job_item *entries = items_of(job);
+    const size_t count = job->count;
+
+    buf_init(&job->items, tried.max);
+    json_object_clear(job->by_connector);
+    json_object_clear(job->by_priority);
+    job->count = job->at = 0;
+    job->newest_ms = 0;
+    job->has_tried_routes = true;
+    for (size_t i = 0; i < count; i++) {
+        const struct mta_item *item = mta_find_item(control_mta(job->task.c), entries[i].id);
+
+        if (item && !entries[i].stays)
+            select_item(job, item);
+        else
+            control_count(job->skipped,
+                          queue_command_refusal(&job->command, item ? X4_EEXIST : X4_ENOTFOUND), 1);
+    }
+    buf_free(&tried);
+    end_selection(job);
 }
 
 static void search_ended(void *ctx, int error)
@@ -321,6 +351,10 @@ static bool treat(struct job *job, struct job_item *entry)
     const struct mta_done moved = {on_moved, job};
     int error;
 
+    if (job->state == JOB_SELECTING) {
+        entry->stays = mta_reroute_is_pointless(mta, entry->id, job->command.to);
+        return false;
+    }
     if (job->state == JOB_HOLDING) {
         entry->held = hold_in_memory(mta_find_item(mta, entry->id));
         return false;
@@ -376,6 +410,11 @@ static void portion_fetched(void *ctx, int result, size_t count)
 
     if (result == X4_ESTATE)
         return;
+    if (result && job->state == JOB_SELECTING) {
+        control_reply_read_error(job->task.reply, result);
+        job_drop(job);
+        return;
+    }
     if (control_is_unanswered(result)) {
         task_wake_in(job, UNANSWERED_MS);
         return;
@@ -427,7 +466,9 @@ static void pass_on(struct job *job)
 {
     if (job->portion || (job->at == job->count && job->task.holds))
         return;
-    if (job->at == job->count)
+    if (job->at == job->count && job->state == JOB_SELECTING)
+        drop_items_that_stay(job);
+    else if (job->at == job->count)
         end_pass(job);
     else if (is_store_behind(job))
         task_wake_in(job, BEHIND_MS);
@@ -443,13 +484,12 @@ static void end_delay(struct job *job)
 static void on_timer(void *ctx)
 {
     static void (*const steps[])(struct job *) = {
-        [JOB_SELECTED] = job_drop, [JOB_HOLDING] = pass_on, [JOB_WAITING] = end_delay,
-        [JOB_RUNNING] = pass_on,   [JOB_UNDOING] = pass_on, [JOB_DONE] = job_drop,
-        [JOB_STOPPED] = job_drop,
+        [JOB_SELECTING] = pass_on, [JOB_SELECTED] = job_drop, [JOB_HOLDING] = pass_on,
+        [JOB_WAITING] = end_delay, [JOB_RUNNING] = pass_on,   [JOB_UNDOING] = pass_on,
+        [JOB_DONE] = job_drop,     [JOB_STOPPED] = job_drop,
     };
     struct job *job = ctx;
 
-    assert(job->state != JOB_SELECTING);
     steps[job->state](job);
 }
 

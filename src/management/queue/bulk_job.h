@@ -31,7 +31,8 @@ struct job {
     char user[CONTROL_TEXT];
     int64_t delay_ms, due_ms; /* duration and end of the hold that precedes the command */
 
-    bool is_dry_run; /* The addresses of the selected items are counted too. */
+    bool is_dry_run;       /* The addresses of the selected items are counted too. */
+    bool has_tried_routes; /* for the dry run of a reroute */
     /* For a dry run, while selected() runs. */
     const struct queue_addresses *addresses;
     /* Called to answer the request once the items have been selected. If NULL, the job runs

@@ -301,6 +301,22 @@ int mta_reroute(struct mta *mta, int64_t id, const char *to, struct mta_done don
     return X4_EEXIST;
 }
 
+bool mta_reroute_is_pointless(struct mta *mta, int64_t id, const char *to)
+{
+    struct mta_item *item;
+    struct mta_work *w;
+    bool would_change;
+    uint8_t form;
+
+    if (find_movable(mta, id, &item) || mta_work_load(mta, item, &w))
+        return false;
+    form = item->form;
+    would_change = mta_item_decide(w, decide_rerouting, (struct mta_command){.to = to});
+    mta_item_abandon(&w);
+    item->form = form; /* The decision may have reset it. */
+    return !would_change;
+}
+
 static bool decide_deletion(struct mta_work *w, const struct mta_command *command)
 {
     mta_resend_note_deleted(w);

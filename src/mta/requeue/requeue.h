@@ -32,6 +32,9 @@ int mta_set_rank(struct mta *mta, int64_t item, enum mta_rank rank, struct mta_d
  * current routes and conversion rules. Recipients without another route remain. Returns X4_EEXIST
  * if nothing would change. The caller decides whether an item in doubt may be moved. */
 int mta_reroute(struct mta *mta, int64_t item, const char *to, struct mta_done done);
+/* Makes the decision of mta_reroute() without committing it. Returns true if it is known that
+ * nothing would change. */
+bool mta_reroute_is_pointless(struct mta *mta, int64_t item, const char *to);
 int mta_delete(struct mta *mta, int64_t item, struct mta_done done);
 /* Returns the message to its originator with this reason. For an item in quarantine, X4_ESYNTAX
  * means that originator or recipients cannot be read. From mta_release() that error means that the

@@ -228,10 +228,9 @@ test('Overview leads to what is in quarantine, and to rerouting', async (world) 
   await london.send(paris.user('Eva'));
   const otto = await world.signIn(admin, 'otto');
   await otto.click('Reroute');
-  await otto.click('Reroute 1 message');
-  await otto.sees(
-    '0 messages rerouted. 1 skipped: no other connector is available for this message.',
-  );
+  await otto.sees(otto.role('dialog', 'Reroute 0 messages'));
+  await otto.sees('1 skipped: no other connector is available for this message');
+  await otto.press('Escape');
   await otto.click(otto.row('quarantine').getByRole('link', { name: 'Show messages' }));
   await otto.click(otto.row('in quarantine').getByText('held'));
   await otto.sees('because it cannot be decoded');
