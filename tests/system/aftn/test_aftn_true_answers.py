@@ -55,3 +55,11 @@ def test_the_correction_of_an_unreadable_message_starts_with_its_text(circuit, m
     x.centre.send(message, garble=lambda octets: octets.replace(b'\x02', b''))
     [draft] = [a['draft'] for a in seen(x, 'unreadable')['actions'] if a['action'] == 'correct']
     assert draft['text'] == 'FIRST\n2ND LINE'
+
+
+def test_a_bare_call_sign_leads_to_the_search_of_texts(circuit):
+    x = circuit()
+    x.centre.send(Message('(FPL-BAW123-IS)'))
+    x.tester.messages()
+    assert 'x400ctl aftn find text:BAW123' in shell(x, 'find', 'BAW123', status=1)
+    assert 'BIA0001' in shell(x, 'find', 'text:BAW123')

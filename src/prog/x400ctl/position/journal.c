@@ -173,6 +173,9 @@ int cmd_aftn_find(struct ctl *ctl)
                             x4_json_text_or(first, "gateway", args_option(&ctl->args, "gateway")));
     else if (!status || count)
         print_result(ctl, found, list_found);
+    if (!status && !count && !ctl->json && ctl->args.word_count == 1 && !strpbrk(filter, ":="))
+        complain(0, "texts were not searched; to find a call sign, run: x400ctl aftn find text:%s",
+                 filter);
     return status || count ? status : EXIT_REFUSED;
 }
 

@@ -89,7 +89,7 @@ function Case({ gateway: { name, channel }, tab, id }: Required<Props>) {
     'GET /v1/aftn/cases/{id}',
     { path: { id }, query: { gateway: name } },
     {
-      on: [ordersGiven.value, channel?.alarms, channel?.problem],
+      on: [ordersGiven.value, channel?.cases, channel?.alarms, channel?.problem],
       every: isLive ? REFRESH_MS : undefined,
     },
   );

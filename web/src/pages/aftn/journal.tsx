@@ -5,7 +5,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import { call, type Answer } from '../../api';
 import { plural, withQuery, type Query } from '../../format';
 import { useApi } from '../../resource';
-import { param } from '../../router';
+import { param, setParams } from '../../router';
 import {
   Button,
   download,
@@ -228,6 +228,17 @@ function ExportButton(props: { gateways: string[]; filter: string; hasSelection:
   );
 }
 
+/** A bare word is not looked for in the texts, because searching them needs a right and is logged. */
+function SearchTexts({ q }: { q: string }) {
+  const inTexts = q.replace(/(?<=^|\s)\w+(?=\s|$)/g, 'text:$&');
+  if (inTexts === q || q.includes('"')) return null;
+  return (
+    <Button need="contents" onClick={() => setParams({ q: inTexts })}>
+      Search the message texts
+    </Button>
+  );
+}
+
 export function Journal(props: { gateway: string; others: string[]; id?: Api.Id }) {
   const { gateway, others, id } = props;
   const q = param('q').trim();
@@ -294,7 +305,7 @@ export function Journal(props: { gateway: string; others: string[]; id?: Api.Id 
               current={id}
               view={list.view}
               selection={id ? undefined : selection}
-              empty={<Empty title={nothing} />}
+              empty={<Empty title={nothing} action={<SearchTexts q={q} />} />}
             />
           </>
         )}
