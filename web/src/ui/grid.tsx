@@ -150,14 +150,16 @@ export function Grid<T>(props: GridProps<T>) {
     useMemo(() => lines.map((line) => line.id), [lines]),
     selection,
   );
-  const { columns, style } = layOut(props, width);
+  const { columns, style, fits } = layOut(props, width);
+  // On a phone, the cells of a row continue on further lines instead of leaving the screen.
+  const folds = !fits && width < CARDS_BELOW_WIDTH;
   const atEnd = lines.length > 0 && to >= lines.length && !printing.value;
   useKeys(main ? cursor.keys : {});
   useEffect(() => {
     if (atEnd) props.onMore?.();
   }, [atEnd, lines.length]);
   useLayoutEffect(() => void props.onCursor?.(lines[cursor.index]?.row), [lines[cursor.index]?.id]);
-  const wraps = columns.some((column) => column.wraps);
+  const wraps = folds || columns.some((column) => column.wraps);
   // The row with the cursor is drawn even out of sight, or it would lose the focus.
   function drawn(index: number): boolean {
     // Wrapped rows differ in height, so the browser needs all earlier rows to position one.
@@ -177,6 +179,7 @@ export function Grid<T>(props: GridProps<T>) {
         aria-label={label}
         aria-rowcount={Math.max(props.total ?? 0, lines.length) + 1}
         aria-multiselectable={selection && true}
+        data-folds={folds || undefined}
         hidden={!lines.length}
         style={style}
       >
