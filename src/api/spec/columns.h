@@ -102,8 +102,8 @@ enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
     X("failure", json_deep_copy(figures.failure), NULL, NULL)                                      \
     X("failing-since-ms", figures.failure ? JSON_NUMBER(figures.failing_since_ms) : NULL, NULL,    \
       NULL)                                                                                        \
-    X("pause", figures.paused ? json_incref(c->pause.json) : NULL, NULL, NULL)                     \
-    X("planned-pause", figures.has_planned_pause ? json_incref(c->pause.json) : NULL, NULL, NULL)  \
+    X("pause", pause_json(connector_current_pause(c)), NULL, NULL)                                 \
+    X("planned-pause", pause_json(connector_planned_pause(c)), NULL, NULL)                         \
     X("collecting", view.collecting, NULL, NULL)                                                   \
     X("two-way-refused", view.two_way_refused, NULL, NULL)                                         \
     X("learned", mta_profile_json(&c->queue->profile), NULL, NULL)                                 \

@@ -158,10 +158,13 @@ int connectors_ping(struct connectors *all, const struct connector_ping *ping);
 
 /* ---- pauses (pause.c) ------------------------------------------------------------------------ */
 
-/* Pauses a connector, or resumes it if pause is NULL. pause has the API type Pause, and the caller
- * keeps ownership. The change takes effect when it is durable. done is called at that point, unless
- * this function returned an error. */
+/* Pauses a connector, or resumes it if pause is NULL. pause has the API type Pause, may list
+ * further pauses in "also", and replaces all others. The caller keeps ownership. The change takes
+ * effect when it is durable. done is called at that point, unless this function returned an error.
+ */
 int connectors_pause(struct connectors *all, const char *dn, json_t *pause, struct mta_done done);
+/* Returns an array of the current and planned pauses. */
+json_t *connectors_pauses(const struct connectors *all, const char *dn);
 /* Restores the stored pauses at startup, after the first connectors_configure(). Blocks while it
  * reads the store. */
 int connectors_load_pauses(struct connectors *all);

@@ -25,8 +25,9 @@ bool connector_figures(const struct mta_queue *queue, struct connector_figures *
         .activation = connector_activation(c),
         .enabled = c->enabled,
         .paused = connector_is_paused(c),
-        .maintenance_until_ms = connector_is_in_maintenance(c) ? c->pause.until_ms : 0,
-        .has_planned_pause = connector_has_pause(c) && !connector_is_paused(c),
+        .maintenance_until_ms =
+            connector_is_in_maintenance(c) ? connector_current_pause(c)->until_ms : 0,
+        .has_planned_pause = connector_planned_pause(c) != NULL,
         .has_test = c->kind->ping != NULL,
         .sendable = connector_sendable(c) > 0,
         .max_open_retries = MTA_OPENS_UNLIMITED,
@@ -34,6 +35,11 @@ bool connector_figures(const struct mta_queue *queue, struct connector_figures *
     if (c->kind->figures)
         c->kind->figures(c, out);
     return true;
+}
+
+static json_t *pause_json(const struct pause_period *pause)
+{
+    return pause ? json_incref(pause->json) : NULL;
 }
 
 json_t *connectors_show(const struct connectors *all, const char *dn)

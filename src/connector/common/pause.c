@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Pauses and resumes connectors, and determines what a paused connector may still send. A pause is
  * stored as a note (a small value in the store), so it survives a restart and applies to every
- * node. A pause with a planned start time is a maintenance window, which raises no alerts.
+ * node. A pause with a planned start time is a maintenance window, which raises no alerts. If a
+ * connector has several pauses, the note is one of them, and lists the others in "also".
  *
  * When a connector is renamed, its note is stored under the new name. The old note is marked as
  * moved and kept for a while, because nodes that have not applied the change yet would otherwise
@@ -26,28 +27,50 @@ struct pause_move {
     struct mta_notes notes; /* reads the note under the old name */
 };
 
+const struct pause_period *connector_current_pause(const struct connector *c)
+{
+    for (const struct pause_period *p = c->pause.periods; p < c->pause.periods + c->pause.count; p++) {
+        const int64_t now = connectors_wall(c->all);
+
+        if (now >= p->from_ms && now < p->until_ms)
+            return p;
+    }
+    return NULL;
+}
+
+const struct pause_period *connector_planned_pause(const struct connector *c)
+{
+    const struct pause_period *first = c->pause.periods;
+
+    return c->pause.count && connectors_wall(c->all) < first->from_ms ? first : NULL;
+}
+
 bool connector_has_pause(const struct connector *c)
 {
-    return c->pause.json && connectors_wall(c->all) < c->pause.until_ms;
+    return connector_is_paused(c) || connector_planned_pause(c);
 }
 
 bool connector_is_paused(const struct connector *c)
 {
-    return connector_has_pause(c) && connectors_wall(c->all) >= c->pause.from_ms;
+    return connector_current_pause(c) != NULL;
 }
 
 bool connector_is_in_maintenance(const struct connector *c)
 {
-    return c->pause.from_ms && connector_is_paused(c);
+    const struct pause_period *pause = connector_current_pause(c);
+
+    return pause && pause->from_ms;
 }
 
 size_t connector_sendable(const struct connector *c)
 {
+    const struct pause_period *pause = connector_current_pause(c);
+
     if (c->all->draining || !mta_may_send(c->all->mta, c->queue))
         return 0;
-    if (!connector_is_paused(c))
+    if (!pause)
         return c->queue->ready_count - c->queue->behind_count;
-    return c->pause.urgent_passes && mta_queue_first_sendable(c->queue, MTA_RANK_URGENT);
+    return pause->urgent_passes && mta_queue_first_sendable(c->queue, MTA_RANK_URGENT);
 }
 
 enum mta_rank connector_worst_rank(const struct connector *c)
@@ -59,13 +82,20 @@ enum mta_rank connector_worst_rank(const struct connector *c)
 int64_t connector_pause_wait_ms(const struct connector *c)
 {
     const int64_t now = connectors_wall(c->all);
-    const int64_t left = (now < c->pause.from_ms ? c->pause.from_ms : c->pause.until_ms) - now;
+    int64_t wait_ms = MINUTE_MS;
 
     if (!c->pause.json)
         return -1;
-    if (left < 0)
+    if (!connector_has_pause(c))
         return 0;
-    return left < MINUTE_MS ? left : MINUTE_MS;
+    for (size_t i = 0; i < c->pause.count; i++) {
+        const struct pause_period *p = &c->pause.periods[i];
+        const int64_t left = (now < p->from_ms ? p->from_ms : p->until_ms) - now;
+
+        if (left > 0 && left < wait_ms)
+            wait_ms = left;
+    }
+    return wait_ms;
 }
 
 static int64_t end_of(const json_t *pause)
@@ -75,23 +105,66 @@ static int64_t end_of(const json_t *pause)
     return until ? json_integer_value(until) : INT64_MAX;
 }
 
-static void adopt(struct connectors *all, const char *dn, json_t *pause)
+static int64_t last_end_of(const json_t *note)
+{
+    int64_t last = end_of(note);
+
+    JSON_FOR(other, json_object_get(note, "also")) {
+        if (end_of(other) > last)
+            last = end_of(other);
+    }
+    return last;
+}
+
+/* A maintenance window takes the first place. */
+static void add_period(struct connector_pause *pause, json_t *json)
+{
+    const struct pause_period period = {json_copy(json), x4_json_int(json, "from-ms"), end_of(json),
+                                        x4_json_flag(json, "urgent-passes")};
+    const size_t at = period.from_ms ? 0 : pause->count;
+
+    json_object_del(period.json, "also");
+    memmove(&pause->periods[at + 1], &pause->periods[at], (pause->count - at) * sizeof(period));
+    pause->periods[at] = period;
+    pause->count++;
+}
+
+static void clear_periods(struct connector_pause *pause)
+{
+    while (pause->count)
+        json_decref(pause->periods[--pause->count].json);
+    json_decref(pause->json);
+    free(pause->former);
+}
+
+static void adopt(struct connectors *all, const char *dn, json_t *note)
 {
     struct connector *c = connector_find(all, dn);
 
     if (!c)
         return;
-    json_decref(c->pause.json);
-    free(c->pause.former);
-    c->pause = (struct connector_pause){
-        .json = json_incref(pause),
-        .from_ms = x4_json_int(pause, "from-ms"),
-        .until_ms = end_of(pause),
-        .urgent_passes = json_is_true(json_object_get(pause, "urgent-passes")),
-        .move = c->pause.move,
-    };
+    clear_periods(&c->pause);
+    c->pause = (struct connector_pause){.json = json_incref(note), .move = c->pause.move};
+    if (note)
+        add_period(&c->pause, note);
+    JSON_FOR(other, json_object_get(note, "also")) {
+        if (c->pause.count < PAUSES_MAX)
+            add_period(&c->pause, other);
+    }
     connector_kick(c);
     mta_divert_paused(all->mta);
+}
+
+json_t *connectors_pauses(const struct connectors *all, const char *dn)
+{
+    const struct connector *c = connector_find(all, dn);
+    json_t *list = json_array();
+
+    for (size_t i = 0; c && i < c->pause.count; i++) {
+        if (c->pause.periods[i].until_ms > connectors_wall(all))
+            json_array_append(list, c->pause.periods[i].json);
+    }
+    return list;
 }
 
 /* A transaction that stores the pause, or its end. NULL: out of memory. */
@@ -104,7 +177,7 @@ static struct store_txn *write_note(struct connectors *all, const char *dn, json
     if (!txn)
         return NULL;
     if (pause)
-        mta_note_put(txn, TOPIC, key, end_of(pause), json_incref(pause));
+        mta_note_put(txn, TOPIC, key, last_end_of(pause), json_incref(pause));
     else
         store_delete_note(txn, TOPIC, key);
     store_notify(txn, STORE_NOTIFY_NOTE, 0, 0);
@@ -140,8 +213,7 @@ static void end_move(struct connector_pause *pause)
 void pause_free(struct connector_pause *pause)
 {
     end_move(pause);
-    json_decref(pause->json);
-    free(pause->former);
+    clear_periods(pause);
 }
 
 static bool is_moved(const json_t *note)

@@ -10,11 +10,20 @@
 struct connector;
 struct connectors;
 
-struct connector_pause {
-    json_t *json;     /* the API representation, or NULL if there is no pause */
+/* A maintenance window, a pause, and another operator's longer pause. */
+enum { PAUSES_MAX = 3 };
+
+struct pause_period {
+    json_t *json;     /* the API type Pause */
     int64_t from_ms;  /* wall clock; set only for a maintenance window */
     int64_t until_ms; /* wall clock; INT64_MAX: until it is resumed */
     bool urgent_passes;
+};
+
+struct connector_pause {
+    json_t *json;                            /* the stored note, or NULL if there is no pause */
+    struct pause_period periods[PAUSES_MAX]; /* Of those that are running, the first applies. */
+    size_t count;
     bool stale;        /* during a reload: not found in the store yet */
     bool is_inherited; /* the connector was renamed, and its successor has the pause now */
     /* The DN before a rename, under which the pause may still be stored; or NULL. */
@@ -23,6 +32,9 @@ struct connector_pause {
     struct pause_move *move;
 };
 
+/* These return the pause that applies now, and a window that has not started; or NULL. */
+const struct pause_period *connector_current_pause(const struct connector *c);
+const struct pause_period *connector_planned_pause(const struct connector *c);
 bool connector_is_paused(const struct connector *c);
 /* Returns true if the connector has a current or future pause. */
 bool connector_has_pause(const struct connector *c);

@@ -38,11 +38,12 @@ static int64_t next_open(struct x400_connector *c)
 {
     const int64_t collection = x400_collect_next_ms(c);
     const struct x400_attempt distress = x400_next_attempt(c, X400_DISTRESS);
+    const struct pause_period *pause = connector_current_pause(&c->base);
 
     if (collection && !c->base.queue->count && !x400_off_hours(c))
         return collection;
-    if (connector_is_paused(&c->base) && !connector_sendable(&c->base))
-        return c->base.pause.until_ms == INT64_MAX ? 0 : c->base.pause.until_ms;
+    if (pause && !connector_sendable(&c->base))
+        return pause->until_ms == INT64_MAX ? 0 : pause->until_ms;
     if (distress.reason != X400_NOT_PLANNED)
         return x400_wall(c->x) + distress.at - x400_now(c->x);
     if (x400_is_delayed(c))

@@ -228,7 +228,6 @@ void control_collect(void *ctx, const struct admin_query *query, struct admin_re
 
 struct pausing {
     struct task task;
-    const char *action;
     char dn[];
 };
 
@@ -239,33 +238,82 @@ static void pause_stored(void *ctx, int result)
     if (result)
         refuse(p->task.reply, result, p->dn);
     else
-        confirm(p->task.c, p->dn, p->action, json_incref(p->task.answer), p->task.reply);
+        confirm(p->task.c, p->dn, x4_json_text(p->task.answer, "action"),
+                json_incref(p->task.answer), p->task.reply);
     task_free(p);
 }
 
-static void set_pause(struct control *c, const char *dn, json_t *pause, struct admin_reply *reply)
+/* Replaces the connector's pauses. Takes the references of `answer` and `pauses`. */
+static void store_pauses(struct control *c, const char *dn, json_t *pauses, json_t *answer,
+                         struct admin_reply *reply)
 {
     struct pausing *p = task_new(c, reply, sizeof(*p) + strlen(dn) + 1, NULL);
-    int error;
+    json_t *note = json_copy(json_array_get(pauses, 0));
+    int error = pauses && answer && (note || !json_array_size(pauses)) ? X4_OK : X4_ENOMEM;
 
-    if (!p)
-        return;
-    if (!pause)
-        p->action = "resumed";
-    else if (x4_json_int(pause, "from-ms"))
-        p->action = "scheduled for maintenance";
-    else
-        p->action = "paused";
-    p->task.answer = json_pack("{s:s, s:O*}", "action", p->action, "pause", pause);
-    if (json_object_get(task_keep(p, connectors_show(c->p.connectors, dn)), "planned-pause"))
-        json_object_set_new(
-            p->task.answer, "warnings",
-            json_pack("[s]", "The previously scheduled maintenance window was cancelled."));
-    memcpy(p->dn, dn, strlen(dn) + 1);
-    error = connectors_pause(c->p.connectors, dn, pause,
-                             (struct mta_done){.fn = pause_stored, .ctx = p});
-    if (error)
-        pause_stored(p, error);
+    json_array_remove(pauses, 0);
+    if (json_array_size(pauses) && json_object_set(note, "also", pauses))
+        error = X4_ENOMEM;
+    if (p) {
+        p->task.answer = json_incref(answer);
+        memcpy(p->dn, dn, strlen(dn) + 1);
+        if (!error)
+            error = connectors_pause(c->p.connectors, dn, note,
+                                     (struct mta_done){.fn = pause_stored, .ctx = p});
+        if (error)
+            pause_stored(p, error);
+    }
+    json_decref(note);
+    json_decref(answer);
+    json_decref(pauses);
+}
+
+static bool is_window(const json_t *pause)
+{
+    return x4_json_int(pause, "from-ms") != 0;
+}
+
+static bool ends_later(const json_t *pause, const json_t *other)
+{
+    const int64_t until = x4_json_int(pause, "until-ms"), limit = x4_json_int(other, "until-ms");
+
+    return limit && (!until || until > limit);
+}
+
+/* A new pause replaces only the operator's own pause, and a window only another window. Returns the
+ * pauses that the connector has afterwards, and adds a warning for each earlier one that matters.
+ */
+static json_t *add_pause(struct control *c, const char *dn, json_t *pause, json_t *warnings)
+{
+    const bool starts_later = x4_json_int(pause, "from-ms") > mta_wall(c->p.mta);
+    json_t *earlier = connectors_pauses(c->p.connectors, dn);
+    json_t *all = json_pack("[O]", pause);
+    json_t *longest = NULL;
+
+    JSON_FOR(old, earlier) {
+        const char *user = x4_json_text_or(old, "user", "");
+        const bool is_replaced = x4_json_text_is(pause, "user", user) || !ends_later(old, pause);
+
+        if (is_window(old) && is_window(pause)) {
+            json_array_append_new(
+                warnings,
+                json_sprintf("The maintenance window that %s had scheduled was cancelled.", user));
+        } else if (is_window(old)) {
+            json_array_append(all, old);
+            json_array_append_new(
+                warnings,
+                json_sprintf("The maintenance window that %s has scheduled still applies.", user));
+        } else if ((starts_later || !is_replaced) && (!longest || ends_later(old, longest))) {
+            longest = old;
+        }
+    }
+    if (longest) {
+        json_array_insert(all, starts_later ? 0 : json_array_size(all), longest);
+        json_array_append_new(warnings, json_sprintf("The earlier pause by %s still applies.",
+                                                     x4_json_text_or(longest, "user", "")));
+    }
+    json_decref(earlier);
+    return all;
 }
 
 /* Validates a maintenance window. On failure, sends an error reply and returns false. All nodes
@@ -275,18 +323,11 @@ static bool check_maintenance_window(struct control *c, const struct admin_query
 {
     static const struct new_attribute start = {"0.4", "connector", "from-ms"};
     const int64_t from = x4_json_int(query->body, "from-ms");
-    const struct mta_queue *queue = mta_find_queue(c->p.mta, query->object->dn);
-    struct connector_figures now;
-    const bool is_paused = queue && connector_figures(queue, &now) && now.paused;
     char why[256];
 
     if (from <= 0 || from >= x4_json_int(query->body, "until-ms"))
         admin_reply_error(reply, X4_EINVAL,
                           "a maintenance window requires a start time and a later end time");
-    else if (from > mta_wall(c->p.mta) && is_paused)
-        admin_reply_error(
-            reply, X4_ESTATE,
-            "cannot schedule maintenance while the connector is paused; resume it first");
     else if (new_attribute_check_nodes(c, &start, why, sizeof(why)))
         admin_reply_error(reply, X4_ESTATE, "%s", why);
     else
@@ -299,7 +340,7 @@ void control_pause(void *ctx, const struct admin_query *query, struct admin_repl
     const int64_t now = mta_wall(control_mta(ctx));
     json_t *from = NULL;
     json_t *until = NULL;
-    json_t *pause;
+    json_t *pause, *all, *warnings;
     int urgent_passes = !json_object_get(query->body, "from-ms");
 
     if (json_unpack(query->body, "{s?o, s?o, s?b !}", "from-ms", &from, "until-ms", &until,
@@ -320,14 +361,39 @@ void control_pause(void *ctx, const struct admin_query *query, struct admin_repl
     pause = json_pack("{s:I, s:O*, s:O*, s:b, s:s}", "since-ms", (json_int_t)now, "from-ms", from,
                       "until-ms", until, "urgent-passes", urgent_passes, "user",
                       admin_reply_user(reply));
-    if (pause)
-        set_pause(ctx, query->object->dn, pause, reply);
-    else
-        refuse(reply, X4_ENOMEM, query->object->dn);
-    json_decref(pause);
+    warnings = json_array();
+    all = add_pause(ctx, query->object->dn, pause, warnings);
+    store_pauses(ctx, query->object->dn, all,
+                 json_pack("{s:s, s:o, s:O*}", "action",
+                           from ? "scheduled for maintenance" : "paused", "pause", pause,
+                           "warnings", json_array_size(warnings) ? warnings : NULL),
+                 reply);
+    json_decref(warnings);
 }
 
+/* Ends the running pauses. If there are none, it cancels the planned window. */
 void control_resume_connector(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    set_pause(ctx, query->object->dn, NULL, reply);
+    struct control *c = ctx;
+    const bool only_window = admin_query_flag(query, "only-maintenance");
+    json_t *earlier = connectors_pauses(c->p.connectors, query->object->dn);
+    json_t *kept = json_array();
+    const char *warning = NULL;
+
+    JSON_FOR(old, earlier) {
+        const bool is_planned = x4_json_int(old, "from-ms") > mta_wall(c->p.mta);
+
+        if (only_window ? !is_window(old) : is_planned && json_array_size(earlier) > 1)
+            json_array_append(kept, old);
+        else if (is_planned && !only_window)
+            warning = "The previously scheduled maintenance window was cancelled.";
+    }
+    if (json_array_size(kept))
+        warning = only_window ? "The connector is still paused."
+                              : "The scheduled maintenance window still applies.";
+    store_pauses(c, query->object->dn, kept,
+                 json_pack("{s:s, s:o*}", "action", "resumed", "warnings",
+                           warning ? json_pack("[s]", warning) : NULL),
+                 reply);
+    json_decref(earlier);
 }

@@ -18,7 +18,8 @@ ROUTE(POST, "/v1/connectors{dn}/disable", OPERATE, NONE, JSON, admin_disable_con
 CALL(POST, "/v1/connectors{dn}/pause", OPERATE, JSON, JSON, pause, AT(CONNECTOR_HOME, first, STORE),
      "Temporarily pause outbound mail, optionally except for urgent messages")
 CALL(POST, "/v1/connectors{dn}/resume", OPERATE, NONE, JSON, resume_connector,
-     AT(CONNECTOR_HOME, first, STORE), "Resume a paused connector")
+     AT(CONNECTOR_HOME, first, STORE), "Resume a paused connector, or else cancel its planned maintenance",
+     PARAMS({"only-maintenance", "boolean", "end or cancel only the maintenance window"}))
 CALL(POST, "/v1/connectors{dn}/collect", OPERATE, NONE, JSON, collect,
      AT(CONNECTOR_HOME, first, STORE), "Collect queued mail from the remote MTA now")
 CALL(GET, "/v1/associations", VIEW, NONE, JSON, associations, AT(AVAILABLE_NODES, lists, ALWAYS),
