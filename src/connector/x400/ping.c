@@ -128,6 +128,21 @@ static void pass(struct x400_ping *p, const char *text)
     p->ok = true;
 }
 
+static void pass_simple_bind(struct x400_ping *p, struct slice result)
+{
+    const bool is_checked = x400_password(&p->profile, x400_wall(p->x)) != NULL;
+    const bool identifies_by_password = p->profile.evidence & 1u << CONF_BY_PASSWORD;
+    bool has_password;
+    const bool has_name = x400_result_has_name(result, &has_password);
+
+    p->has_unexpected_password = has_password && identifies_by_password && !is_checked &&
+                                 !p->is_anonymous && !p->profile.new_password;
+    if (is_checked)
+        pass(p, "name and password verified");
+    else
+        pass(p, has_name ? "name verified" : "accepted; the remote MTA sent no name or password");
+}
+
 static void token_spent(void *ctx, int result)
 {
     struct x400_ping *p = ctx;
@@ -172,7 +187,7 @@ static void opened(struct x400_ping *p, const struct stack_open *open)
     if (problem.text)
         refuse_ping(p, problem);
     else if (!proof.signer)
-        pass(p, p->is_anonymous ? "name verified" : "name and password verified");
+        pass_simple_bind(p, open->bind);
     if (proof.signer)
         spend_token(p, proof.digest);
     else

@@ -16,8 +16,9 @@ struct x400_ping {
     struct io_addr target[PING_TARGETS];
     unsigned count, at;
     bool draft, is_routine;
-    bool is_anonymous;  /* The host has no connector, so no credentials are sent. */
-    bool lacks_source;  /* The local-address of the draft is not on this node. */
+    bool is_anonymous;            /* The host has no connector, so no credentials are sent. */
+    bool has_unexpected_password; /* The peer sent one, but the connector expects none. */
+    bool lacks_source;            /* The local-address of the draft is not on this node. */
     bool is_in_force;   /* The test is of a connector as it is, not of a draft or another host. */
     unsigned next_host; /* of profile */
     char unresolved[PING_TEXT]; /* why the last name has no address */

@@ -55,6 +55,9 @@ const char *x400_ping_warning(const struct x400_ping *p)
     if (p->is_anonymous && p->tcp_link.stack)
         return "No password was sent, because this host has no connector. To test the password, "
                "add a connector and test that.";
+    if (p->has_unexpected_password)
+        return "The remote MTA sent a password, but this connector expects none, so connections "
+               "from the remote MTA will be rejected. Set remote-mta-password.";
     if (p->lacks_source)
         return "This node does not have the connector's source address, so the test used another "
                "source address. Save the connector, and test it again.";

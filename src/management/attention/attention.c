@@ -37,7 +37,6 @@ enum {
     /* In a shared store notes expire, because the node that should delete one may have died. */
     NOTE_LIFETIME_MS = 14 * 24 * 3600 * 1000,
     LISTED_MAX = 100,
-    ID_MAX = CONF_DN_MAX + 256,
 };
 
 const char *const attention_levels[] = {
@@ -176,7 +175,7 @@ static struct problem *problem_for(struct attention *a, const struct finding *f,
     const char *node = is_of_node ? a->task.c->p.node : "";
     const char *part = f->part ? f->part : "";
     const char *object = f->object ? f->object : "";
-    char id[ID_MAX];
+    char id[sizeof(struct problem_id)];
     struct problem *m;
 
     snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule->name, is_of_node ? "@" : "", node, part,
@@ -315,6 +314,7 @@ static void evaluate(struct attention *a)
     struct arena *arena = &a->arenas[a->evaluations % 2];
     size_t kept = 0;
 
+    problems_follow_renames(a);
     for (size_t i = 0; i < a->count; i++)
         a->by_id[i]->found = false;
     attention_find(a->task.c, arena, found, a);

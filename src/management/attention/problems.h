@@ -8,6 +8,10 @@
 
 enum { PROBLEMS_MAX = 8192 };
 
+struct problem_id {
+    char text[CONF_DN_MAX + 256];
+};
+
 struct problem {
     const char *id; /* must be the first member, for sorted_table.h */
     /* The latest finding. Its text is NULL if the alert was loaded from the store and no rule has
@@ -50,3 +54,7 @@ struct attention {
 void problem_put_note(const struct control *c, struct store_txn *txn, const struct problem *m);
 /* Sets finding.part_of of all alerts, using the arena of the current evaluation. */
 void problems_group(struct attention *a, struct arena *arena);
+/* Moves the alerts of renamed objects to their new ids. */
+void problems_follow_renames(struct attention *a);
+/* Returns the id that an alert has since its object was renamed, or else the same id. */
+struct problem_id problem_current_id(const struct directory *directory, const char *id);

@@ -9,6 +9,7 @@
  * they have seen. So the counts in memory always derive from the store. */
 #include "management/events/alerts.h"
 
+#include "conf/directory/former_names.h"
 #include "management/common/context.h"
 #include "management/common/sorted_table.h"
 #include "management/common/task.h"
@@ -438,11 +439,16 @@ static void check_expiry(struct alerts *a)
     fetch_portion(a);
 }
 
-static struct control_alert alert_of(const struct group *g)
+static struct control_alert alert_of(const struct control *c, const struct group *g)
 {
+    const char *logged = event_row_field(g->description, "connector");
+    const struct conf_object *renamed =
+        logged ? directory_successor(mta_directory(c->p.mta), logged) : NULL;
+
     return (struct control_alert){
         .entry = g->entry,
-        .connector = event_row_field(g->description, "connector"),
+        .connector = renamed ? renamed->dn : logged,
+        .logged_connector = logged,
         .count = g->shown.count,
         .first_ms = g->shown.first_ms,
         .last_ms = g->shown.last_ms,
@@ -469,7 +475,7 @@ void control_each_alert(struct control *c,
     if (c->alerts->first_count == FIRST_COUNT_FAILED)
         fetch_portion(c->alerts);
     for (size_t i = 0; i < c->alerts->count; i++) {
-        const struct control_alert alert = alert_of(c->alerts->groups[i]);
+        const struct control_alert alert = alert_of(c, c->alerts->groups[i]);
 
         if (alert.count)
             each(ctx, &alert);

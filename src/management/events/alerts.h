@@ -9,7 +9,8 @@
 
 struct control_alert {
     const struct event_entry *entry;
-    const char *connector; /* the events' "connector" field, or NULL */
+    const char *logged_connector; /* the events' "connector" field, or NULL */
+    const char *connector;        /* the same under its current name */
     int64_t count;
     int64_t first_ms, last_ms;
     int64_t last_seq;                     /* acknowledging this event clears the alert */

@@ -9,6 +9,7 @@ import time
 import pytest
 
 from harness.api import Api
+from harness.console import hyphens, trust
 from harness.mta import HANGS, X400CTL, wait_for
 from harness.site import Place, site
 
@@ -58,6 +59,72 @@ def desk(world, tmp_path):
     return Desk(world, tmp_path)
 
 
+def test_a_short_pause_leaves_the_maintenance_and_a_colleagues_pause(world):
+    def pause(user, **body):
+        headers = {'X400-As': f'name={user}; role=operator; contents=no; confirmed=no'}
+        return api.exchange('POST', f'{path}/pause', hyphens(body), headers, {}).body.get('warnings')
+
+    def applies():
+        return api.get(path).get('pause', {}).get('user')
+
+    def in_ms(seconds):
+        return int((time.time() + seconds) * 1000)
+
+    here, there = Place('london'), Place('paris')
+    london = trust(world.mta(here, site(here, [there]))).start()
+    api, path = Api(london), f'/v1/connectors{here.connector(there)}'
+    assert pause('ann') is None and pause('ann', until_ms=in_ms(3600)) is None
+    assert pause('bob', until_ms=in_ms(2)) == ['The earlier pause by ann still applies.']
+    wait_for(lambda: applies() == 'ann', 'the earlier pause returns')
+
+    pause('cy', from_ms=in_ms(-1), until_ms=in_ms(600))
+    assert 'that cy has scheduled still applies' in pause('bob', until_ms=in_ms(60))[0]
+    london.restart()
+    assert applies() == 'cy'
+    api.post(f'{path}/resume', only_maintenance=1)
+    assert applies() == 'bob'
+
+    pause('cy', from_ms=in_ms(600), until_ms=in_ms(900))
+    assert 'still applies' in api.post(f'{path}/resume')['warnings'][0]
+    assert applies() is None and api.get(path)['planned-pause']['user'] == 'cy'
+
+
+def test_the_test_reports_a_password_that_the_connector_lacks(desk):
+    def tested():
+        ping = desk.london.ctl('ping', 'Paris')
+        [step] = (step for step in ping['steps'] if step['layer'] == 'MTA')
+        return step['result'], 'Set remote-mta-password' in ping.get('warning', '')
+
+    assert tested() == ('name and password verified', False)
+    desk.london.ctl('set', 'Paris', 'remote-mta-password=')
+    assert tested() == ('name verified', True)
+    assert desk.paris.run('ping', 'to london')[0] != 0
+
+
+def test_alerts_follow_a_renamed_connector(desk):
+    def alerts(rule):
+        return [alert for alert in Api(desk.london).get('/v1/attention') if alert['rule'] == rule]
+
+    desk.london.ctl('set', 'Paris', 'remote-hosts=127.9.9.9')
+    assert desk.paris.run('ping', 'to london')[0] != 0
+    desk.london.ctl('set', 'Paris', f'remote-hosts={desk.paris.place.address}')
+    wait_for(lambda: desk.paris.run('ping', 'to london')[0] == 0 and 'resolved: ' in str(alerts('refused')),
+             'the rejection is resolved')
+    desk.paris.stop()
+    desk.send()
+    [before] = wait_for(lambda: alerts('cannot-open'), 'the connector fails')
+    Api(desk.london).post('/v1/attention', {'id': before['id'], 'acknowledge': True, 'comment': 'known'})
+
+    desk.london.ctl('rename', 'Paris', 'Lyon')
+    assert alerts('refused')[0]['summary'].startswith('resolved: ')
+    for _ in range(2):
+        [after] = wait_for(lambda: [one for one in alerts('cannot-open') if one['level'] != 'solved'],
+                           'the renamed connector fails')
+        assert after['object'].endswith('=Lyon') and after['owner'] and after['comment'] == 'known'
+        assert after['since-ms'] == before['since-ms'] and len(alerts('cannot-open')) == 1
+        desk.london.restart()
+
+
 def test_a_maintenance_window(desk):
     def planned():
         return Api(desk.london).get('/v1/connectors')[0].get('planned-pause')
@@ -74,8 +141,8 @@ def test_a_maintenance_window(desk):
     desk.shell(CANCEL)
     assert not planned()
 
-    assert 'was cancelled' in desk.shell(PLAN + 'x400ctl connector pause Paris')
-    assert 'resume it first' in desk.shell(PLAN, 1)
+    assert 'window that' in desk.shell(PLAN + 'x400ctl connector pause Paris') and planned()
+    assert 'was cancelled' in desk.shell(PLAN)
     assert 'a later end' in desk.london.run('connector', 'pause', 'Paris', '--from', '+1h')[2]
     desk.send()
     assert 'look: Mail for Paris is queued: the connector is paused' in desk.shell('x400ctl health')

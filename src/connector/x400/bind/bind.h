@@ -46,6 +46,8 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open);
 struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profile *p,
                                         struct slice bind, struct buf *space,
                                         struct x400_proof *proof);
+/* Returns true if the result of a bind has the responder's name, and sets *has_password. */
+bool x400_result_has_name(struct slice bind, bool *has_password);
 
 /* ---- established.c --------------------------------------------------------------------------- */
 

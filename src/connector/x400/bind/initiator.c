@@ -107,6 +107,20 @@ struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profil
     return problem;
 }
 
+bool x400_result_has_name(struct slice bind, bool *has_password)
+{
+    struct p1_bind got = {.credentials = P1_CREDENTIALS_NONE};
+    struct arena arena;
+    bool has_name;
+
+    arena_init(&arena, X400_BIND_MEMORY);
+    has_name = slice_present(bind) && p1_bind_parse(bind, &arena, &got) == X4_OK &&
+               got.credentials != P1_CREDENTIALS_NONE;
+    *has_password = has_name && got.password.len > 0;
+    arena_wipe(&arena);
+    return has_name;
+}
+
 static void reject(struct x400_assoc *a, const struct x400_proof *proof,
                    struct x400_failure problem)
 {

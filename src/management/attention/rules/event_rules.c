@@ -202,7 +202,7 @@ static void fill_from_incident(const struct subject *s, struct finding *f)
 
 static void offer_events(const struct subject *s, struct finding *f)
 {
-    offer(f, "events", events_of(s, f->object));
+    offer(f, "events", events_of(s, f->object ? s->incident->alerts->logged_connector : NULL));
     offer(f, "acknowledge", TEXT("%lld", (long long)s->incident->alerts->last_seq));
 }
 

@@ -5,7 +5,7 @@
 #include "management/attention/shift/shift.h"
 
 #include "base/duration.h"
-#include "management/attention/attention.h"
+#include "management/attention/problems.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
 #include "management/events/event_row.h"
@@ -94,9 +94,10 @@ void shift_alerts_begin(struct shift *s, struct control *c)
 /* ---- events ---------------------------------------------------------------------------------- */
 
 /* Events of release 0.2 have no id, and those of release 0.4 have no severity. */
-static const char *id_of(const json_t *fields)
+static struct problem_id id_of(const struct shift *s, const json_t *fields)
 {
-    return x4_json_text_or(fields, "matter-id", x4_json_text_or(fields, "matter", ""));
+    return problem_current_id(
+        s->directory, x4_json_text_or(fields, "matter-id", x4_json_text_or(fields, "matter", "")));
 }
 
 static json_t *occurrence_of(const json_t *fields, int64_t since_ms)
@@ -113,13 +114,13 @@ static void add_end(struct shift *s, const json_t *fields, int64_t logged_ms)
     const int64_t ended_ms = json_object_get(fields, "ended-ms") ? x4_json_int(fields, "ended-ms")
                                                                  : logged_ms - OLD_LOGGING_DELAY_MS;
     const int64_t since_ms = ended_ms - x4_json_int(fields, "seconds") * SECOND_MS;
-    const json_t *known = json_object_get(s->occurrences, id_of(fields));
+    const json_t *known = json_object_get(s->occurrences, id_of(s, fields).text);
     json_t *occurrence = occurrence_of(fields, since_ms);
 
     if (llabs(x4_json_int(known, "time-ms") - since_ms) < SECOND_MS) /* It was still in memory. */
-        json_object_del(s->occurrences, id_of(fields));
+        json_object_del(s->occurrences, id_of(s, fields).text);
     json_object_set_new(occurrence, ENDED_MS, json_integer(ended_ms));
-    begin_occurrence(s, id_of(fields), occurrence);
+    begin_occurrence(s, id_of(s, fields).text, occurrence);
 }
 
 /* An alert is logged again when it escalates, so an occurrence may have several starts. */
@@ -148,14 +149,14 @@ static void add_start(struct shift *s, const json_t *event, int64_t logged_ms)
 {
     const json_t *fields = json_object_get(event, "fields");
     const int64_t restart_ms = x4_json_int(s->restarts, x4_json_text_or(event, "node", ""));
-    json_t *known = json_object_get(s->occurrences, id_of(fields));
+    json_t *known = json_object_get(s->occurrences, id_of(s, fields).text);
     json_auto_t *start = occurrence_of(fields, logged_ms);
 
     if (!is_start_of(known, logged_ms, restart_ms)) {
         json_object_set_new(start, RESTART_MS, json_integer(restart_ms));
         if (restart_ms)
             json_object_set_new(start, ENDED_MS, json_integer(restart_ms));
-        begin_occurrence(s, id_of(fields), json_incref(start));
+        begin_occurrence(s, id_of(s, fields).text, json_incref(start));
         return;
     }
     if (logged_ms < x4_json_int(known, "time-ms"))
