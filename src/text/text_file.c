@@ -15,10 +15,14 @@
 #define AS_CSV     "; use File > Save As and select CSV UTF-8"
 #define AS_TEXT    "; save it as plain text"
 #define AS_UTF8    "; save the file as UTF-8"
+#define AS_CHOSEN  "; choose its encoding under File encoding in the console, or with --encoding"
+#define DOUBTFUL   "the text is neither UTF-8 nor Windows-1252"
 #define ZIP        "PK\3\4"
 #define OLD_OFFICE "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 
 enum { SAMPLE = 256, CTRL_Z = 0x1a, APOSTROPHE = 0x2019 };
+
+static const char doubtful[] = DOUBTFUL AS_UTF8;
 
 /* ---- what is no text ------------------------------------------------------------------------- */
 
@@ -102,9 +106,9 @@ static struct text_file_fault decode_octets(struct slice in, const char *label, 
     if (is_marked || report.basis == TEXT_EVIDENT)
         return fault_at(in, valid, "mixed encodings: this line is not valid UTF-8" AS_UTF8);
     if (label && (report.lost || report.basis != TEXT_AS_LABELLED))
-        return fault_at(in, valid, "the text is not in the specified encoding" AS_UTF8);
+        return fault_at(in, valid, "the text is not in the specified encoding" AS_CHOSEN);
     if (text_is_doubtful(&report))
-        return fault_at(in, valid, "the text is neither UTF-8 nor Windows-1252" AS_UTF8);
+        return fault_at(in, valid, doubtful);
     return (struct text_file_fault){.why = NULL};
 }
 
@@ -190,7 +194,7 @@ struct text_file_fault text_file_read_literally(struct slice saved, struct buf *
     return fault;
 }
 
-struct text_file_fault text_file_read_as(struct slice saved, const char *label, struct buf *out)
+static struct text_file_fault read_tidily(struct slice saved, const char *label, struct buf *out)
 {
     const struct text_file_fault fault = decode(saved, label, out);
 
@@ -201,9 +205,18 @@ struct text_file_fault text_file_read_as(struct slice saved, const char *label, 
     return (struct text_file_fault){.why = out->error ? x4_strerror(out->error) : NULL};
 }
 
+struct text_file_fault text_file_read_as(struct slice saved, const char *label, struct buf *out)
+{
+    struct text_file_fault fault = read_tidily(saved, label, out);
+
+    if (fault.why == doubtful)
+        fault.why = DOUBTFUL AS_CHOSEN;
+    return fault;
+}
+
 struct text_file_fault text_file_read(struct slice saved, struct buf *out)
 {
-    return text_file_read_as(saved, NULL, out);
+    return read_tidily(saved, NULL, out);
 }
 
 struct slice text_file_first_line(struct slice text)

@@ -24,7 +24,7 @@ struct text_file_fault {
  * small. No other copy of the text is left in memory. */
 struct text_file_fault text_file_read(struct slice saved, struct buf *out);
 /* Like text_file_read(), but label specifies the encoding to assume if the file is not UTF-8 or
- * UTF-16. */
+ * UTF-16. This is for imports, whose errors advise the user to choose the encoding. */
 struct text_file_fault text_file_read_as(struct slice saved, const char *label, struct buf *out);
 /* Returns true if the file's encoding cannot be detected. Windows-1252 is then assumed, which
  * silently misreads other code pages, such as Central European ones. */

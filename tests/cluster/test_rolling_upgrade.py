@@ -23,7 +23,7 @@ PROGRAM, MODULE = X400D.relative_to(BUILD), 'src/store/postgresql/x400d-postgres
 # Each is an object and a setting from src/management/common/new_attributes.c. The last release has
 # RELEASED_ATTRIBUTE, and lacks NEW_ATTRIBUTE, which is None until a class gets its first new attribute.
 RELEASED_ATTRIBUTE = '--class', 'gateway', 'Internet', 'drop-labels-up-to=unclassified'
-NEW_ATTRIBUTE = None
+NEW_ATTRIBUTE = 'ann', 'away-deputy=bob', 'away-from=2090-01-01'
 
 
 @pytest.fixture(params=['next schema', pytest.param('last release', marks=pytest.mark.mixed_versions)])

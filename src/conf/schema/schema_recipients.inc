@@ -48,6 +48,10 @@ static const struct conf_attribute mailbox_attributes[] = {
            "When to forward messages to the recipient in the deputy attribute: while the user is "
            "away, or the mailbox is full or disabled. If neither away-from nor away-until is set, "
            "the user always counts as away"),
+    A("away-deputy", RECIPIENT, 0, 0, NULL, "", LIVE, 0,
+      "Forwarding recipient for an absence only, whatever deputy and deputy-when specify. Those "
+      "attributes still apply before and after the absence",
+      .label = "Deputy while away", .example = "carol"),
     A("deliver-to-both", BOOL, 0, 0, "false", "", LIVE, 0,
       "While the owner is away, deliver to both the mailbox and the forwarding recipient",
       .label = "Deliver to both"),

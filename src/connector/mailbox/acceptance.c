@@ -37,19 +37,21 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
     struct mta *mta = lookups->mta;
     const char *deputy = conf_str(o, "deputy");
     const unsigned when = deputy ? conf_flags(o, "deputy-when") : 0;
-    const bool holds[CONDITIONS] = {[AWAY] = deputy && conf_is_away(o, mta_wall(mta)),
+    const char *const deputies[CONDITIONS] = {[AWAY] = conf_away_deputy(o),
+                                              [FULL] = when & 1u << FULL ? deputy : NULL,
+                                              [DISABLED] = when & 1u << DISABLED ? deputy : NULL};
+    const bool holds[CONDITIONS] = {[AWAY] = deputies[AWAY] && conf_is_away(o, mta_wall(mta)),
                                     [FULL] = is_full(lookups, o),
                                     [DISABLED] = !conf_bool(o, "enabled")};
 
     for (int c = DISABLED; c >= AWAY && !v->deputy; c--) {
-        const bool deputizes = when & 1u << c;
-
-        if (holds[c] && (deputizes || v->delivered))
+        if (holds[c] && (deputies[c] || v->delivered))
             *v = (struct mta_verdict){
                 .reason = MTS_UNABLE_TO_TRANSFER,
                 .diagnostic = MTS_RECIPIENT_UNAVAILABLE,
                 .text = texts[c],
-                .deputy = deputizes ? conf_party_address(mta_directory(mta), o, deputy) : NULL,
+                .deputy =
+                    deputies[c] ? conf_party_address(mta_directory(mta), o, deputies[c]) : NULL,
             };
     }
     if (holds[AWAY] && !holds[FULL] && !holds[DISABLED] && conf_bool(o, "deliver-to-both"))

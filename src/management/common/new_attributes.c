@@ -23,6 +23,7 @@ enum { CONNECTOR_ROWS = 2 };
 static const struct new_attribute new_attributes[] = {
     {"0.4", "aftn-gateway", "connector"},
     {"0.4", "gateway", "connector"},
+    {"0.9", "mailbox", "away-deputy"},
     {"0.6", "rule"},
     {"0.6", "server", "default-size-quota"},
     {"0.6", "server", "disk-alarm"},

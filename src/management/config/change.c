@@ -453,6 +453,7 @@ static void warn_of_impact(void *ctx)
         return;
     }
     impact_drop_repair_warnings(ch->prepared->impact, ch->task.c->p.mta);
+    impact_check_held_mail(ch->prepared->impact, ch->task.c->p.mta, ch->changes);
     ch->impact = task_keep(ch, impact_json(ch->prepared->impact));
     if (ch->abandoned || !ch->impact) {
         refuse_change(ch, ch->abandoned ? X4_EBUSY : X4_ENOMEM);

@@ -60,8 +60,9 @@ static void check_kept_address(const struct takeover *t, const struct conf_objec
 /* Recipients are stored as O/R addresses, even if they were entered as AFTN addresses. */
 static void check_recipients(const struct takeover *t)
 {
-    static const char *const attributes[] = {"addresses", "members",     "target",     "deputy",
-                                             "owner",     "accept-from", "reject-from"};
+    static const char *const attributes[] = {"addresses",   "members",    "target",
+                                             "deputy",      "owner",      "accept-from",
+                                             "reject-from", "away-deputy"};
     const struct directory *d = t->h->after->directory;
     const struct conf_object *site = directory_above(d, t->h->after->server, CONF_SITE);
 

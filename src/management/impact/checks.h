@@ -43,6 +43,7 @@ enum impact_kind {
     IMPACT_LOOK_ALIKE,
     IMPACT_WILDCARD,
     IMPACT_RULE_CONDITION,
+    IMPACT_REFERENCE_LOST,
     IMPACT_LEADS_NOWHERE,
     IMPACT_PARTNERS_BLOCKED,
     IMPACT_RECEIPTS_DOUBLED,
@@ -183,6 +184,7 @@ void impact_check_lost_addresses(struct impact *h);
 void impact_check_control_positions(struct impact *h);
 void impact_check_users_hosts(struct impact *h);
 void impact_check_site_space(struct impact *h);
+void impact_check_references(struct impact *h, const struct conf_diff *changes);
 void impact_preview_rules(struct impact *h);
 /* This comes first, so that the other checks need not repeat its findings. */
 void impact_check_deliveries(struct impact *h, const struct conf_diff *changes);

@@ -302,7 +302,7 @@ static bool may_lose_mail(const struct conf_object *was, const struct conf_objec
 static const struct conf_object *next_forwarder(const struct directory *directory,
                                                 const struct conf_object *o)
 {
-    const char *deputy = x4_json_text(o->json, "deputy");
+    const char *deputy = conf_any_deputy(o);
 
     if (o->class_->id == CONF_CONTACT)
         return conf_recipient_at(directory, conf_recipient_address(o));
@@ -336,7 +336,7 @@ static void try_forwarding(struct sampler *s, const struct conf_object *mailbox,
 static void try_target(struct sampler *s, const struct conf_object *o)
 {
     const struct directory *directory = s->diff.impact->after->directory;
-    const char *deputy = x4_json_text(o->json, "deputy");
+    const char *deputy = conf_any_deputy(o);
     struct delivery_sample sample = {.holder = o, .cause = o};
 
     if (deputy)
@@ -362,7 +362,7 @@ static bool try_changed_recipient(struct sampler *s, const struct conf_diff_item
     loses_on_purpose = was && try_recipient(s, was, was);
     if (loses_on_purpose)
         try_sources(s, was);
-    if (is && json_object_get(is->json, "deputy") && !s->diff.impact->renamed)
+    if (is && conf_any_deputy(is) && !s->diff.impact->renamed)
         try_forwarding(s, is, !was);
     if (is && rules && rules->may_redirect)
         try_target(s, is);

@@ -77,6 +77,7 @@ static const struct {
     [IMPACT_WILDCARD] = {"wildcard", "addresses look like patterns, but are not",
                          RECIPIENTS | OF(ALIAS) | OF(GATEWAY), impact_check_wildcards},
     [IMPACT_RULE_CONDITION] = {"rule-condition", "problems were found in the conditions of rules"},
+    [IMPACT_REFERENCE_LOST] = {"reference-lost", "settings lose the person that they name"},
     [IMPACT_PARTNERS_BLOCKED] = {"partners-blocked", "targets will not receive mail from partners"},
     [IMPACT_LEADS_NOWHERE] =
         {"leads-nowhere", "members, forwarding recipients or other recipients will receive no mail",
@@ -163,7 +164,8 @@ static bool is_remark(const struct impact *h, enum impact_kind kind,
         return false;
     if (kind == IMPACT_MAIL_STOPPED)
         return impact_has_left(h, object);
-    return kind == IMPACT_PARTNERS_BLOCKED || kind == IMPACT_BOUNCES_OFF_SITE;
+    return kind == IMPACT_PARTNERS_BLOCKED || kind == IMPACT_BOUNCES_OFF_SITE ||
+           kind == IMPACT_REFERENCE_LOST;
 }
 
 __attribute__((format(printf, 2, 0))) static json_t *format_text(const struct conf_object *object,
@@ -432,6 +434,7 @@ struct impact *impact_find(struct mta *mta, const struct mta_settings *after,
         check_object(h, &change->diff->items[i]);
     check_imports(h, change);
     impact_check_lost_addresses(h);
+    impact_check_references(h, change->diff);
     impact_check_control_positions(h);
     impact_check_site_space(h);
     impact_check_users_hosts(h);

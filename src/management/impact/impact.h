@@ -51,3 +51,6 @@ void impact_check_erased(struct impact *impact, const struct conf_diff *diff, co
 /* Drops the warning that a partner relies on an attribute of its connector, if that connector is
  * failing and the attribute is a likely cause. Call this on the event loop. */
 void impact_drop_repair_warnings(struct impact *impact, const struct mta *mta);
+/* Warns if the change deletes a rule that may be holding mail. Runs on the event loop. */
+void impact_check_held_mail(struct impact *h, const struct mta *mta,
+                            const struct conf_diff *changes);

@@ -93,7 +93,7 @@ static void try_sender(struct rule_trial *t, struct rule_party *sender)
 static bool may_be_affected(const struct rule_trial *t, const struct rule_party *recipient)
 {
     return recipient->is_selected || recipient->kind != PARTY_MAILBOX ||
-           conf_str(recipient->object, "deputy") || t->impact->after->mail_rules->may_redirect;
+           conf_any_deputy(recipient->object) || t->impact->after->mail_rules->may_redirect;
 }
 
 static void try_recipient(struct rule_trial *t, struct rule_party *recipient)

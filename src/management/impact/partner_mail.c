@@ -168,7 +168,7 @@ static bool accepts_everybody(const struct impact *h, const struct conf_object *
     if (!o || o->class_->id != CONF_MAILBOX || h->after->mail_rules)
         return false;
     return !json_object_get(o->json, "accept-from") && !json_object_get(o->json, "reject-from") &&
-           !json_object_get(o->json, "deputy");
+           !conf_any_deputy(o);
 }
 
 void impact_check_partner_mail(struct impact *h, const struct impact_value *value,

@@ -71,9 +71,8 @@ void impact_check_members(struct impact *h, const struct conf_object *before,
 
 static bool refuses_mail(const struct conf_object *o)
 {
-    return o->class_->id == CONF_MAILBOX && !conf_bool(o, "enabled") &&
-           !(conf_str(o, "deputy") &&
-             conf_flags(o, "deputy-when") & (1u << CONF_WHEN_DISABLED | 1u << CONF_WHEN_AWAY));
+    return o->class_->id == CONF_MAILBOX && !conf_bool(o, "enabled") && !conf_away_deputy(o) &&
+           !(conf_str(o, "deputy") && conf_flags(o, "deputy-when") & 1u << CONF_WHEN_DISABLED);
 }
 
 /* Returns the reason why mail for a non-local address will bounce, or NULL if it has a route. */
@@ -156,8 +155,9 @@ static void note_if_lost(struct impact *h, const struct impact_value *value)
                                                            json_string(value->object->dn)) != 0;
 }
 
-static const char *const party_attributes[] = {
-    "members", "deputy", "owner", "target", "default-recipients", "postmaster", "or-address"};
+static const char *const party_attributes[] = {"members",    "deputy",    "away-deputy",
+                                               "owner",      "target",    "default-recipients",
+                                               "postmaster", "or-address"};
 enum { PARTY_ATTRIBUTES = sizeof(party_attributes) / sizeof(party_attributes[0]) };
 
 /* Returns true if the delivery diff has reported mail that fails after the object passes it on. */

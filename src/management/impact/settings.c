@@ -244,13 +244,12 @@ static bool is_new_value(const struct conf_object *before, const struct conf_obj
     return !before || conf_differs(before, after, attribute);
 }
 
-static bool has_old_password_expired(const struct impact *h, const struct conf_object *o)
+static bool has_passed(const struct impact *h, const struct conf_object *o, const char *attribute)
 {
     int64_t end_ms;
 
-    if (o->class_ != conf_class(CONF_CONNECTOR))
-        return false;
-    return conf_time(o, "old-password-until", true, &end_ms) && end_ms <= h->now_ms;
+    return json_object_get(o->json, attribute) && conf_time(o, attribute, true, &end_ms) &&
+           end_ms <= h->now_ms;
 }
 
 void impact_check_numbers(struct impact *h, const struct conf_object *before,
@@ -258,10 +257,15 @@ void impact_check_numbers(struct impact *h, const struct conf_object *before,
 {
     if (!after)
         return;
-    if (has_old_password_expired(h, after) && is_new_value(before, after, "old-password-until"))
+    if (has_passed(h, after, "old-password-until") &&
+        is_new_value(before, after, "old-password-until"))
         impact_report(
             h, IMPACT_IMPLAUSIBLE, after,
             "old-password-until is in the past, so the old password will be rejected immediately");
+    if (has_passed(h, after, "away-until") && is_new_value(before, after, "away-until"))
+        impact_report(h, IMPACT_IMPLAUSIBLE, after,
+                      "the absence ended on %s, so no mail will be forwarded for it",
+                      conf_str(after, "away-until"));
     for (size_t i = 0; i < after->class_->count; i++) {
         const struct conf_attribute *a = &after->class_->attributes[i];
         const json_t *value = a->type == CONF_INT ? json_object_get(after->json, a->name) : NULL;

@@ -50,7 +50,7 @@ void impact_check_spelling(struct impact *h, const struct conf_object *before,
     static const char *const attributes[] = {
         "addresses", "address-spaces", "members",     "deputy",     "owner",
         "target",    "accept-from",    "reject-from", "or-address", "internet-address",
-        "or-prefix", "domain",         "originators"};
+        "or-prefix", "domain",         "originators", "away-deputy"};
     struct look_alike first;
     const bool is_new_name = after && (!before || before == h->renamed);
     const char *plain = is_new_name ? plain_spelling(h, conf_dn_leaf(after->dn), &first) : NULL;
@@ -138,6 +138,7 @@ void impact_check_wildcards(struct impact *h, const struct conf_object *before,
     impact_each_new_value(h, before, after, "internet-address", check_wildcard);
     impact_each_new_value(h, before, after, "members", check_pattern);
     impact_each_new_value(h, before, after, "deputy", check_pattern);
+    impact_each_new_value(h, before, after, "away-deputy", check_pattern);
     impact_each_new_value(h, before, after, "target", check_pattern);
     impact_each_new_value(h, before, after, "allow-from", check_allowed_sender);
 }

@@ -296,6 +296,8 @@ void station_sample_named_addresses(struct route_diff *d, const struct conf_obje
 
             for (size_t n = 0; value && conf_party_item(value, n); n++)
                 sample_named(d, conf_party_item(value, n), cause);
+            if (x4_json_text(o->json, "away-deputy"))
+                sample_named(d, x4_json_text(o->json, "away-deputy"), cause);
         }
     }
 }

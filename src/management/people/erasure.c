@@ -40,7 +40,7 @@ struct erasure {
     struct directory *directory;
     /* Both start as the requested name. name is replaced by the mailbox's DN once it is found. */
     const char *typed, *name;
-    bool dry_run, names_revision;
+    bool dry_run, names_revision, has_namesake;
     struct revision_reader revisions;
     int64_t revision, removed_ms;
     /* {address key: {"from", "to"}}: the period in which nobody else had the address */
@@ -195,11 +195,10 @@ static int find_removal(struct erasure *e)
 
     if (error || !e->counts[FINDING])
         return error;
-    if (!e->names_revision && namesake && namesake->class_->id == CONF_MAILBOX)
-        return X4_ENOTFOUND;
     if (e->counts[FINDING] != 1 || !was_persons_mailbox(e, e->name, e->removed_ms))
         return X4_ENOTFOUND;
-    return X4_OK;
+    e->has_namesake = namesake && namesake->class_->id == CONF_MAILBOX;
+    return e->has_namesake && !e->names_revision ? X4_ENOTFOUND : X4_OK;
 }
 
 /* Each parsed record takes time, and memory in e->scratch. */
@@ -316,10 +315,17 @@ static void finish(struct erasure *e, int error)
             EV_INT("tracked", e->counts[TRACKING]));
     for (const char *const *text = retained_data; *text; text++)
         json_array_append_new(list, json_string(*text));
-    e->task.answer = json_pack("{s:s, s:I, s:I, s:I, s:I, s:o}", "mailbox", e->name, "revision",
-                               (json_int_t)e->revision, "entries", e->counts[MAIL], "archived",
-                               e->counts[ARCHIVE], "tracked", e->counts[TRACKING], "stays", list);
-    if (error == X4_ENOTFOUND)
+    e->task.answer =
+        json_pack("{s:s, s:I, s:b, s:I, s:I, s:I, s:I, s:o}", "mailbox", e->name, "removed-ms",
+                  (json_int_t)e->removed_ms, "has-namesake", e->has_namesake, "revision",
+                  (json_int_t)e->revision, "entries", e->counts[MAIL], "archived",
+                  e->counts[ARCHIVE], "tracked", e->counts[TRACKING], "stays", list);
+    if (error == X4_ENOTFOUND && e->has_namesake)
+        task_refuse(e, error,
+                    "a mailbox named %s exists; to erase its former namesake, specify revision "
+                    "%lld, which removed that mailbox",
+                    conf_dn_leaf(e->name), (long long)e->revision);
+    else if (error == X4_ENOTFOUND)
         task_refuse(e, error,
                     "%s does not match exactly one removed mailbox; remove the mailbox first or, "
                     "if several had this name, specify the DN or revision",

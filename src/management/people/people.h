@@ -25,3 +25,5 @@ void people_free(struct people *people);
 json_t *person_json(struct people *people, const struct conf_object *person);
 /* Returns the person's absence status: "now", "later" or "no". */
 const char *person_away(const struct people *people, const struct conf_object *person);
+/* Returns the forwarding recipient of a current or planned absence, or else the deputy, or NULL. */
+const char *person_deputy(const struct people *people, const struct conf_object *person);

@@ -156,7 +156,7 @@ static bool has_address(struct search *s, const struct conf_object *o,
 static bool has_deputy(struct search *s, const struct conf_object *o,
                        const struct filter_term *term)
 {
-    const char *item = o->class_->id == CONF_MAILBOX ? conf_str(o, "deputy") : NULL;
+    const char *item = person_deputy(&people_of(s)->people, o);
     const struct conf_object *deputy = item ? conf_party_object(s->directory, o, item) : NULL;
 
     return deputy ? has_name(deputy, term) : item && address_fits(s, term, item);

@@ -21,7 +21,7 @@ const char *person_away(const struct people *people, const struct conf_object *p
 {
     int64_t from;
 
-    if (person->class_->id != CONF_MAILBOX || !conf_str(person, "deputy"))
+    if (person->class_->id != CONF_MAILBOX || !conf_away_deputy(person))
         return "no";
     if (conf_is_away(person, people->now_ms))
         return "now";
@@ -29,6 +29,13 @@ const char *person_away(const struct people *people, const struct conf_object *p
                    conf_is_away(person, from)
                ? "later"
                : "no";
+}
+
+const char *person_deputy(const struct people *people, const struct conf_object *person)
+{
+    const bool has_absence = strcmp(person_away(people, person), "no") != 0;
+
+    return has_absence ? conf_away_deputy(person) : x4_json_text(person->json, "deputy");
 }
 
 /* Each member is NULL if there is no such address. */
@@ -138,17 +145,20 @@ static json_t *lists_json(struct people *people, const struct conf_object *perso
 static bool add_if_deputy(void *some, const struct conf_object *holder,
                           const struct conf_attribute *attribute)
 {
-    if (strcmp(attribute->name, "deputy") == 0 && has_room(some))
+    const struct people *people = ((struct some *)some)->people;
+    const bool is_for_absence = conf_names_deputy(attribute) &&
+                                conf_str(holder, attribute->name) == conf_away_deputy(holder);
+
+    if (conf_names_deputy(attribute) && has_room(some))
         add(some, json_pack("{s:s, s:s}", "mailbox", holder->dn, "away",
-                            person_away(((struct some *)some)->people, holder)));
+                            is_for_absence ? person_away(people, holder) : "no"));
     return true;
 }
 
 static bool add_if_other(void *some, const struct conf_object *holder,
                          const struct conf_attribute *attribute)
 {
-    if (strcmp(attribute->name, "deputy") != 0 && strcmp(attribute->name, "members") != 0 &&
-        has_room(some))
+    if (!conf_names_deputy(attribute) && strcmp(attribute->name, "members") != 0 && has_room(some))
         add(some, json_pack("{s:s, s:s, s:s}", "object", holder->dn, "class", holder->class_->name,
                             "attribute", attribute->name));
     return true;
@@ -167,14 +177,17 @@ static json_t *references_json(struct people *people, const struct conf_object *
 
 static json_t *deputy_json(const struct people *people, const struct conf_object *mailbox)
 {
-    const char *item = conf_str(mailbox, "deputy");
+    const char *item = person_deputy(people, mailbox);
+    json_t *when = item == conf_str(mailbox, "away-deputy")
+                       ? json_pack("[s]", "away")
+                       : json_deep_copy(conf_value(mailbox, "deputy-when"));
     const struct conf_object *deputy = conf_party_object(people->directory, mailbox, item);
 
-    return json_pack("{s:s, s:s*, s:O, s:s*, s:s*, s:b}", "name",
+    return json_pack("{s:s, s:s*, s:o, s:s*, s:s*, s:b}", "name",
                      deputy ? conf_dn_leaf(deputy->dn) : item, "dn", deputy ? deputy->dn : NULL,
-                     "when", conf_value(mailbox, "deputy-when"), "away-from",
-                     conf_str(mailbox, "away-from"), "away-until", conf_str(mailbox, "away-until"),
-                     "deliver-to-both", conf_bool(mailbox, "deliver-to-both"));
+                     "when", when, "away-from", conf_str(mailbox, "away-from"), "away-until",
+                     conf_str(mailbox, "away-until"), "deliver-to-both",
+                     conf_bool(mailbox, "deliver-to-both"));
 }
 
 /* Returns the JSON members that are specific to a list, a contact or a mailbox. */
@@ -193,7 +206,7 @@ static json_t *class_specific_json(const struct people *people, const struct con
         access = conf_enum_name(person, "access");
     if (conf_value(person, "password-hash"))
         has_password = json_true();
-    if (conf_str(person, "deputy"))
+    if (person_deputy(people, person))
         forwarding = deputy_json(people, person);
     return json_pack("{s:b, s:s*, s:o*, s:o*}", "enabled", conf_bool(person, "enabled"), "access",
                      access, "has-password", has_password, "deputy", forwarding);

@@ -4,6 +4,7 @@
  * expansion, so a member of several lists is shown under the one through which it would get the
  * message. */
 #include "base/error.h"
+#include "conf/directory/index/parties.h"
 #include "conf/directory/index/quota.h"
 #include "management/common/handlers.h"
 #include "management/common/printing.h"
@@ -170,7 +171,7 @@ static bool may_redirect_or_be_full(const struct mta *mta, const struct conf_obj
         return false;
     return conf_int(recipient, "quota") ||
            conf_size_quota(mta_directory(mta), mta_server(mta), recipient) ||
-           conf_str(recipient, "deputy");
+           conf_any_deputy(recipient);
 }
 
 static void ask_about(struct expansion *w, const struct level *at, const struct mta_party *party,

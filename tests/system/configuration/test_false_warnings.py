@@ -27,7 +27,8 @@ OFFICE = ('first-mailbox', 'first-partner', 'routing', 'lists', 'missing', 'stat
 CENTRE = ('aftn', 'aftn-routes', 'gateway-move')
 SWIM_CENTRE = ('swim',)
 # With these commands somebody does lose something, and the guide goes on to deal with that.
-TRUE_WARNINGS = {'user listen --certificate': 'user agents rely on its',
+TRUE_WARNINGS = {'leave ben-jones': 'no longer be forwarded to Ben Jones',
+                 'user listen --certificate': 'user agents rely on its',
                  'set Paris tls=required': 'without TLS on the connector Berne',
                  'set TCP freebind=true local-addresses=': 'clients can no longer connect'}
 EXCHANGE = ('Obj-Class,Directory Name,Display Name,E-mail Addresses\r\n'

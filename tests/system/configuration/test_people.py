@@ -175,7 +175,7 @@ def test_forwarding_to_somebody_who_leaves_too(mta):
 
 def test_an_heir_whose_retention_would_delete_the_mail_is_a_harm(mta):
     mta.ctl('set', 'cay', 'retention=7')
-    for heir, kinds in ('ann', []), ('cay', ['mailbox-cut']):
+    for heir, kinds in ('ann', ['reference-lost']), ('cay', ['mailbox-cut']):  # Bob is Ann's deputy.
         answer = mta.ctl('leave', 'bob', '--give-mail-to', heir, '--dry-run')
         assert [h['kind'] for h in answer.get('harms', []) if h['object'] == HERE.mailbox(heir)] == kinds
 

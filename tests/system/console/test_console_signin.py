@@ -168,12 +168,28 @@ def test_what_takes_the_password_again(consoles):
         assert ada.ask(*request).status < 300, request
 
 
+def test_an_account_is_created_with_its_password_or_not_at_all(consoles):
+    def create(client, name, password):
+        body = {'account': ACCOUNTS + name, 'password': password, 'create': {'role': 'administrator'}}
+        return client.ask('POST', '/password', body).status
+
+    console = consoles()
+    ada, vera = console.person('ada', 'administrator'), console.person('vera')
+    ada.sign_in('ada')
+    vera.sign_in('vera')
+    assert create(ada, 'new', 'short') == 400 and console.mta.run('show', ACCOUNTS + 'new')[0] == 1
+    assert [create(vera, 'new', PASSWORD), create(vera, 'vera', PASSWORD)] == [403, 403]
+    assert [create(ada, 'vera', PASSWORD), create(ada, 'new', PASSWORD)] == [412, 200]
+    assert Client(console).sign_in('new').status == 200
+
+
 def test_the_last_administrator_stays_and_accounts_make_sense(consoles):
     console = consoles()
     console.account('ada', 'administrator')
     api, ada = Api(console.mta), f'/v1/objects{ACCOUNTS}ada'
+    api.call('PUT', f'/v1/objects{ACCOUNTS}cannot-sign-in', {'role': 'administrator'})
     for request in (('DELETE', ada), ('PATCH', ada, {'role': 'operator'}), ('PATCH', ada, {'enabled': False}),
-                    ('PATCH', ada, {'expires': '2090-01-01'})):
+                    ('PATCH', ada, {'expires': '2090-01-01'}), ('PATCH', ada, {'password-hash': None})):
         answer = api.ask(*request)
         assert answer.status == 422 and 'last administrator' in answer.body['message'], request
     console.account('bob', 'administrator')

@@ -77,8 +77,11 @@ static void add_next_readers(struct readers *r, const struct conf_object *o)
             add_reader(r, o, conf_item(o, "members", i));
     } else if (o->class_->id == CONF_CONTACT) {
         add_reader(r, o, conf_recipient_address(o));
-    } else if (o->class_->id == CONF_MAILBOX && !r->ignores_forwarding && conf_str(o, "deputy")) {
-        add_reader(r, o, conf_str(o, "deputy"));
+    } else if (o->class_->id == CONF_MAILBOX && !r->ignores_forwarding) {
+        if (conf_str(o, "deputy"))
+            add_reader(r, o, conf_str(o, "deputy"));
+        if (conf_str(o, "away-deputy"))
+            add_reader(r, o, conf_str(o, "away-deputy"));
     }
 }
 

@@ -57,6 +57,7 @@ declare namespace Api {
     'deputy-of': { items: { mailbox: Dn; away: Away }[]; count: Integer };
     /** Present for mailboxes and for disabled lists. */
     enabled?: boolean;
+    /** The forwarding recipient of a current or planned absence, or else the attribute deputy. */
     deputy?: Deputy;
     /** Absent if user agents have no access. */
     access?: Access;
@@ -138,6 +139,9 @@ declare namespace Api {
 
   interface Erasure {
     mailbox: Dn;
+    'removed-ms': Instant;
+    /** An existing mailbox has the same name. Its data is not erased. */
+    'has-namesake': boolean;
     /** The revision that removed the mailbox. */
     revision: Integer;
     /** The number of mailbox entries deleted. */

@@ -223,14 +223,21 @@ static void check_list(const struct conf_check *c, const struct conf_object *o)
         WRONG(c, o, "owner", "%s is a list, and lists cannot receive reports", owner);
 }
 
+static void check_deputy(const struct conf_check *c, const struct conf_object *o, const char *name)
+{
+    const char *deputy = conf_str(o, name);
+
+    if (deputy && conf_party_object(c->directory, o, deputy) == o)
+        WRONG(c, o, name, "a mailbox cannot forward to itself");
+}
+
 static void check_mailbox(const struct conf_check *c, const struct conf_object *o)
 {
-    const char *deputy = conf_str(o, "deputy");
     int64_t from, until;
 
     conf_check_password_hash(c, o);
-    if (deputy && conf_party_object(c->directory, o, deputy) == o)
-        WRONG(c, o, "deputy", "a mailbox cannot forward to itself");
+    check_deputy(c, o, "deputy");
+    check_deputy(c, o, "away-deputy");
     if (conf_time(o, "away-from", false, &from) && conf_time(o, "away-until", true, &until) &&
         until <= from)
         WRONG(c, o, "away-until", "must be after away-from");

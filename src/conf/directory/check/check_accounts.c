@@ -36,6 +36,24 @@ void conf_check_account(const struct conf_check *c, const struct conf_object *o)
                     "allowed only for viewer accounts without access to message contents");
 }
 
+/* Without either, an account works only behind an authenticating proxy, if the site has one. */
+static bool has_credentials(const struct conf_object *account)
+{
+    return conf_value(account, "password-hash") || conf_value(account, "certificates");
+}
+
+static bool expires_earlier(const struct conf_object *a, const struct conf_object *b)
+{
+    const char *day = conf_str(a, "expires"), *other = conf_str(b, "expires");
+
+    return day && (!other || strcmp(day, other) < 0);
+}
+
+static bool is_more_dependable(const struct conf_object *a, const struct conf_object *b)
+{
+    return has_credentials(a) != has_credentials(b) ? has_credentials(a) : expires_earlier(b, a);
+}
+
 const struct conf_object *conf_local_administrator(const struct directory *directory)
 {
     const struct conf_object *best = NULL;
@@ -43,7 +61,7 @@ const struct conf_object *conf_local_administrator(const struct directory *direc
     for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_ACCOUNT, o));) {
         if (!has_role(o, "administrator") || !conf_bool(o, "enabled") || conf_value(o, "ldap-dn"))
             continue;
-        if (!best || conf_value(best, "expires"))
+        if (!best || is_more_dependable(o, best))
             best = o;
     }
     return best;
@@ -55,10 +73,17 @@ void conf_check_administrators(const struct conf_check *c)
     const struct conf_object *new_admin = conf_local_administrator(c->directory);
     const struct conf_spot spot = {c->errors, NULL, old_admin ? old_admin->dn : NULL, NULL};
 
-    if (old_admin && !new_admin)
+    if (!old_admin || (new_admin && !is_more_dependable(old_admin, new_admin)))
+        return;
+    if (!new_admin)
         conf_error_add(
             &spot,
             "this is the last administrator; create another local (non-LDAP) administrator first");
-    else if (old_admin && conf_value(new_admin, "expires") && !conf_value(old_admin, "expires"))
-        conf_error_add(&spot, "this is the last administrator account without an expiry date");
+    else if (!has_credentials(new_admin) && has_credentials(old_admin))
+        conf_error_add(&spot, "this is the last administrator who has a password or certificate; "
+                              "give another administrator a password first");
+    else
+        conf_error_add(&spot, "this is the last administrator account %s",
+                       conf_value(old_admin, "expires") ? "that is valid for so long"
+                                                        : "without an expiry date");
 }

@@ -6,6 +6,7 @@
  * objects that refer to a recipient. */
 #include "conf/directory/index/parties.h"
 
+#include "base/json.h"
 #include "base/limits.h"
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/index.h"
@@ -117,12 +118,30 @@ char *conf_party_key(const struct directory *directory, const struct conf_object
     return conf_oraddr_key(conf_recipient_address(object));
 }
 
+const char *conf_away_deputy(const struct conf_object *mailbox)
+{
+    const char *deputy = x4_json_text(mailbox->json, "deputy");
+
+    if (deputy && !(conf_flags(mailbox, "deputy-when") & 1u << CONF_WHEN_AWAY))
+        deputy = NULL;
+    return x4_json_text_or(mailbox->json, "away-deputy", deputy);
+}
+
+const char *conf_any_deputy(const struct conf_object *o)
+{
+    return x4_json_text_or(o->json, "away-deputy", x4_json_text(o->json, "deputy"));
+}
+
+bool conf_names_deputy(const struct conf_attribute *attribute)
+{
+    return strcmp(attribute->name, "deputy") == 0 || strcmp(attribute->name, "away-deputy") == 0;
+}
+
 bool conf_is_away(const struct conf_object *mailbox, int64_t now_ms)
 {
     int64_t from, until;
 
-    return conf_str(mailbox, "deputy") &&
-           (conf_flags(mailbox, "deputy-when") & 1u << CONF_WHEN_AWAY) &&
+    return conf_away_deputy(mailbox) &&
            !(conf_time(mailbox, "away-from", false, &from) && now_ms < from) &&
            !(conf_time(mailbox, "away-until", true, &until) && now_ms >= until);
 }
@@ -508,8 +527,7 @@ static bool add_forwarder(void *ctx, const struct conf_object *holder,
 {
     struct source_search *search = ctx;
 
-    if (strcmp(attribute->name, "deputy") == 0 &&
-        !add_object(search->found, holder, search->through))
+    if (conf_names_deputy(attribute) && !add_object(search->found, holder, search->through))
         search->error = X4_ENOMEM;
     return !search->error;
 }

@@ -71,6 +71,11 @@ char *conf_party_key(const struct directory *directory, const struct conf_object
 int conf_assigned(const struct conf_object *holder, const char *attribute,
                   const struct or_address *address, const char **item);
 
+/* Returns the recipient who gets the mail during an absence, or NULL. */
+const char *conf_away_deputy(const struct conf_object *mailbox);
+/* Returns a mailbox's away-deputy or else its deputy. NULL if the object never forwards mail. */
+const char *conf_any_deputy(const struct conf_object *o);
+bool conf_names_deputy(const struct conf_attribute *attribute);
 /* Returns true if the mailbox's owner is away at this time, so that mail goes to the forwarding
  * recipient. */
 bool conf_is_away(const struct conf_object *mailbox, int64_t now_ms);

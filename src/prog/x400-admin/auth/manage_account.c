@@ -75,18 +75,33 @@ static bool hash_in_turn(struct request *r, const char *password, char hash[PASS
     return good;
 }
 
-/* Asks x400d to set one attribute of an account. As with every account change, x400d requires that
- * the user has re-entered the password recently. */
-static void store_secret(struct request *r, const char *account, const char *name,
-                         const char *value)
+/* Asks x400d to set attributes of an account, and takes their reference. As with every account
+ * change, x400d requires that the user has re-entered the password recently. The front end reviews
+ * this request like any other change, so its conditions are passed on. */
+static void store_secret(struct request *r, const char *account, json_t *attributes, bool is_new)
 {
-    json_t *change = json_pack("{s:s}", name, value);
+    static const char *const passed[API_PARAMETERS] = {"dry-run", "if-revision", "comment"};
+    struct api_request change = {is_new ? "PUT" : "PATCH", "/v1/objects", account,
+                                 .json = attributes};
 
+    for (size_t i = 0; i < API_PARAMETERS; i++)
+        change.parameters[i] = (struct api_header){passed[i], request_parameter(r, passed[i])};
+    change.headers[0] = is_new ? (struct api_header){"If-None-Match", "*"}
+                               : (struct api_header){"If-Match", request_header(r, "If-Match")};
     /* Only an administrator may change an account. The caller has checked that this person may
-     * change this attribute, so the request is made with that role. */
+     * change these attributes, so the request is made with that role. */
     snprintf(r->person.role, sizeof(r->person.role), "administrator");
-    if (proxy_open(r, (struct api_request){"PATCH", "/v1/objects", account, .json = change}))
+    if (proxy_open(r, change))
         proxy_answer_change(r);
+}
+
+/* A new account and its password are one change, so that a refused password leaves no account. */
+static void store_password(struct request *r, const char *account, const char *hash, json_t *create)
+{
+    json_t *attributes = json_pack("{s:s}", "password-hash", hash);
+
+    json_object_update_missing(attributes, create);
+    store_secret(r, account, attributes, create != NULL);
 }
 
 void auth_set_password(struct request *r)
@@ -96,17 +111,18 @@ void auth_set_password(struct request *r)
                *password = x4_json_text_or(form, "password", "");
     const char *objection = password_rejection_reason(password);
     json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
+    json_t *create = json_object_get(form, "create");
     /* Somebody who is meant to sign in by certificate or proxy must not open another way in. */
-    const bool allowed = may_manage(r, account) && *account_verifier(own);
+    const bool allowed = !create && may_manage(r, account) && *account_verifier(own);
     char hash[PASSWORD_HASH_TEXT];
     struct route_match match;
 
     if (!api_path_fits("{dn}", account, &match))
         reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid", "account must be a distinguished name");
     else if (objection)
-        reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid", "%s", objection);
+        reply_field_error(r, MHD_HTTP_BAD_REQUEST, "password", "%s", objection);
     else if ((allowed || request_may(r, API_CONFIGURE)) && hash_in_turn(r, password, hash))
-        store_secret(r, account, "password-hash", hash);
+        store_password(r, account, hash, create);
     json_decref(own);
     json_decref(form);
 }
@@ -152,7 +168,7 @@ void auth_set_totp(struct request *r)
         /* The code is used up so that nobody can sign in with it. If it was used up before, this
          * request only repeats an attempt to store the secret, which is no error. */
         (void)account_sync_spend_code(r->console, r->person.account, secret, step);
-        store_secret(r, r->person.account, "totp-secret", secret);
+        store_secret(r, r->person.account, json_pack("{s:s}", "totp-secret", secret), false);
     } else if (form) {
         reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid",
                     "incorrect code; check the key and the clock on your device");
