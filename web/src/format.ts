@@ -30,6 +30,10 @@ export function encodePath(path: string): string {
   return encodeURIComponent(path).replace(/%2F|%3D/g, decodeURIComponent);
 }
 
+/** For one part of a URL's path. A browser resolves "." and "..", so they get a space, which no name ends in. */
+export const encodeSegment = (name: string): string =>
+  encodeURIComponent(name).replace(/^\.\.?$/, '$&%20');
+
 export type Query = Record<string, string | number | boolean | null | undefined>;
 
 /** Appends the parameters that have a value: not null, undefined, false or "". */

@@ -4,7 +4,7 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Answer } from './api';
-import { nameOf } from './format';
+import { encodeSegment, nameOf } from './format';
 
 export interface LiveState {
   link?: Console.Link;
@@ -57,5 +57,5 @@ export function connectorHref(dn: Api.Dn): string {
   const twin = Object.keys(connectorsByDn.peek()).some(
     (other) => other !== dn && other.endsWith(`=${name}`),
   );
-  return `/connectors/${encodeURIComponent(twin || name === 'new' ? dn : name)}`;
+  return `/connectors/${encodeSegment(twin || name === 'new' ? dn : name)}`;
 }

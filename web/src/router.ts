@@ -7,7 +7,7 @@ export const url = signal(new URL(location.href));
 
 function decode(part: string): string {
   try {
-    return decodeURIComponent(part);
+    return decodeURIComponent(part.replace(/^(\.\.?)%20$/, '$1')); // see encodeSegment()
   } catch {
     return part;
   }

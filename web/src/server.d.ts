@@ -86,7 +86,11 @@ declare namespace Console {
     'GET /sessions': { answer: Sessions };
     'DELETE /sessions/{id}': { answer: Sessions };
     /** One's own, or as administrator anybody's; 8 characters or more. Ends the account's sessions. */
-    'POST /password': { body: { account: Api.Dn; password: string }; answer: object };
+    'POST /password': {
+      /** With `create`, adds the account with these attributes. */
+      body: { account: Api.Dn; password: string; create?: Api.Attributes };
+      answer: Api.ChangeResult;
+    };
     /** A new key in base 32; nothing changes yet. */
     'POST /totp/secret': { answer: { secret: string } };
     /** Makes it one's own second factor, if the code fits. Ends the account's sessions. */

@@ -2,12 +2,12 @@
 // The dialogs of the account's menu.
 import { useState } from 'preact/hooks';
 import { call } from '../api';
-import { nameOf } from '../format';
 import { activeKeys } from '../keys';
 import { prefer, preferences, unsaved } from '../preferences';
 import { session } from '../session';
-import { Checkbox, Dialog, Section, SelectField, TextField, toast } from '../ui';
+import { Checkbox, Dialog, Section, SelectField, toast } from '../ui';
 import './dialogs.css';
+import { ACCOUNT_PASSWORD, useNewPassword } from './new-password';
 import { THEMES } from './sign-in';
 
 interface Closable {
@@ -81,43 +81,24 @@ export function KeyList({ onClose }: Closable) {
   );
 }
 
-export function SetPassword({ account, onClose }: Closable & { account: Api.Dn }) {
-  const [password, setPassword] = useState('');
-  const [repeated, setRepeated] = useState('');
-  const [error, setError] = useState<string>();
+export function OwnPassword({ onClose }: Closable) {
+  const { account = '', name } = session.value?.account ?? {};
+  const { password, mistakes, fields } = useNewPassword(ACCOUNT_PASSWORD);
+  const [errors, setErrors] = useState({});
   async function run() {
-    setError(password === repeated ? undefined : 'The passwords do not match.');
-    if (password !== repeated) return;
+    setErrors(mistakes);
+    if (mistakes.again) return;
     await call('POST /password', { body: { account, password } });
-    toast(`Password set for ${nameOf(account)}.`);
+    toast(`Password set for ${name}.`);
     onClose();
   }
-  const secret = { type: 'password', autocomplete: 'new-password', required: true };
   return (
     <Dialog
-      title={`Password for ${nameOf(account)}`}
+      title={`Password for ${name}`}
       onClose={onClose}
       submit={{ label: 'Set password', run }}
     >
-      <TextField
-        {...secret}
-        label="New password"
-        minLength={8}
-        hint="At least 8 characters. The account will be signed out of all sessions."
-        value={password}
-        onChange={setPassword}
-      />
-      <TextField
-        {...secret}
-        label="Confirm password"
-        value={repeated}
-        onChange={setRepeated}
-        error={error}
-      />
+      {fields(errors)}
     </Dialog>
   );
-}
-
-export function OwnPassword({ onClose }: Closable) {
-  return <SetPassword account={session.value?.account?.account ?? ''} onClose={onClose} />;
 }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// One-time codes: a person adds them, an administrator removes them.
+// One-time codes: a person adds them here, an administrator removes them under Accounts.
 import { useState } from 'preact/hooks';
 import { asApiError, call } from '../api';
-import { nameOf } from '../format';
 import { QR_OCTETS, qrCode } from '../qr';
-import { may, session } from '../session';
-import { Command, Dialog, Text, toast } from '../ui';
+import { session } from '../session';
+import { Command, Dialog, toast } from '../ui';
 import { CodeField } from './code-field';
 
 interface Closable {
@@ -78,32 +77,18 @@ function Enrol({ secret, onClose }: Closable & { secret: string }) {
   );
 }
 
-export function RemoveSecondFactor({ account, onClose }: Closable & { account: Api.Dn }) {
-  async function run() {
-    await call('PATCH /v1/objects{dn}', { path: { dn: account }, body: { 'totp-secret': null } });
-    toast(`Two-factor authentication was removed from ${nameOf(account)}.`);
-    onClose();
-  }
-  return (
-    <Dialog
-      title={`Two-factor authentication for ${nameOf(account)}`}
-      onClose={onClose}
-      submit={{ label: 'Remove 2FA', kind: 'danger', need: 'configure', run }}
-    >
-      <p>
-        <Text>{nameOf(account)}</Text> signs in with a password and a code.{' '}
-        {may('configure')
-          ? 'Removing 2FA signs the account out of all sessions. Only the password will be required until a new device is set up.'
-          : 'To set up a new device, ask an administrator to remove 2FA from your account.'}
-      </p>
-    </Dialog>
-  );
-}
-
 export function OwnSecondFactor({ onClose }: Closable) {
   const [secret, setSecret] = useState<string>();
   const own = session.value?.account;
-  if (own?.totp) return <RemoveSecondFactor account={own.account} onClose={onClose} />;
+  if (own?.totp)
+    return (
+      <Dialog title="Two-factor authentication" onClose={onClose}>
+        <p>
+          You sign in with a password and a code. To set up a new device, an administrator must
+          first remove 2FA from your account, under Accounts.
+        </p>
+      </Dialog>
+    );
   if (secret) return <Enrol secret={secret} onClose={onClose} />;
   const run = async () => setSecret((await call('POST /totp/secret')).secret);
   return (

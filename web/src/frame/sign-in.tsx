@@ -39,7 +39,7 @@ function useSignIn(done?: (given: true) => void) {
   }
   return {
     busy,
-    submit: (name: string, code?: string) => prove({ name, password, code }),
+    submit: (name: string, code?: string) => prove({ name: name.trim(), password, code }),
     field: (
       <TextField
         id="own-password"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ComponentChildren, InputHTMLAttributes } from 'preact';
+import type { ComponentChildren, InputHTMLAttributes, TextareaHTMLAttributes } from 'preact';
 import { useId, useLayoutEffect } from 'preact/hooks';
 import { Text } from './values';
 
@@ -62,6 +62,17 @@ export function TextField({ label, id, hint, error, onChange, ...input }: TextFi
           onInput={(event) => onChange(event.currentTarget.value)}
         />
       )}
+    </Field>
+  );
+}
+
+type TextAreaProps = Labelled & Valued<string> & Omit<TextareaHTMLAttributes, 'value' | 'onChange'>;
+
+export function TextArea({ label, id, hint, error, onChange, ...area }: TextAreaProps) {
+  const onInput = (event: Event) => onChange((event.target as HTMLTextAreaElement).value);
+  return (
+    <Field {...{ label, id, hint, error }}>
+      {(control) => <textarea spellcheck={false} {...control} {...area} onInput={onInput} />}
     </Field>
   );
 }

@@ -18,13 +18,14 @@ test('job: make a new account, which can sign in and replaces no other', async (
   await ada.field('Role').selectOption('operator');
   await ada.type('first secret', ada.field('Initial password'));
   await ada.press('Enter');
-  await ada.sees('An account with this name already exists');
+  await ada.sees('vera already exists');
   await ada.focusIsOn(ada.field('Name'));
   await ada.check('account-new');
   await ada.type('nina');
   await ada.press('Enter');
+  await ada.click('Apply');
   await ada.confirmPassword();
-  await ada.sees('Account nina created');
+  await ada.sees('Undo removes the new account “nina”');
 
   const nina = await (await world.visitor(admin)).open('/accounts/nina');
   await nina.type('nina');
@@ -42,6 +43,7 @@ test('job: make a new account, which can sign in and replaces no other', async (
   await ada.sees('The passwords do not match');
   await ada.type('second secret');
   await ada.press('Enter');
+  await ada.click('Apply');
   await nina.sees('Your session has ended');
   await nina.type('second secret');
   await nina.press('Enter');
@@ -61,10 +63,11 @@ test('job: replace a forgotten password', async (world) => {
   await ada.type('to remember');
   await ada.type('to remember', ada.field('Confirm password'));
   await ada.press('Enter');
+  await ada.click('Apply');
   await ada.confirmPassword();
   await ada.seesNo(ada.role('dialog'));
   const fred = await (await world.visitor(admin)).open('/now');
-  await fred.type('fred');
+  await fred.type('fred ');
   await fred.type('to remember', fred.field('Password'));
   await fred.press('Enter');
   await fred.sees('fred · viewer');

@@ -82,7 +82,7 @@ test('an export applies again, but only as it was reviewed', async (world) => {
   await ada.sees('cy mailbox removed');
   await london.ctl('set', 'bob', `note=${HOSTILE}`, '--comment', HOSTILE);
   await ada.click('Apply and remove');
-  await ada.sees('the configuration has changed in the meantime');
+  await ada.sees(/changed the configuration while you were editing it.*not applied/);
   await ada.sees('1 changed, 1 removed');
   await ada.click('Apply and remove');
   await ada.sees('Applied.');

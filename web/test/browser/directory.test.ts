@@ -93,7 +93,7 @@ task(22, async (world) => {
   await alan.click('Review and save');
   await alan.click('Apply');
   world.startCounting();
-  await ada.sees(/alan.* changed this connector while you were editing/);
+  await ada.sees(/alan.* changed “to Paris” while you were editing/);
   await ada.check('override');
   await ada.click('Review and save');
   await ada.click('Merge and apply');

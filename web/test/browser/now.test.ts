@@ -86,10 +86,8 @@ test('maintenance is planned and cancelled', async (world) => {
   await otto.click('to Paris');
   await otto.sees(/Maintenance is planned from/);
   await otto.click('Pause');
-  for (const name of [/^For 10 minutes/, /^For 1 hour/])
-    assert.ok(await otto.role('menuitem', name).isDisabled(), String(name));
-  await otto.click('Until…');
-  await otto.sees(/This cancels the maintenance that is planned/);
+  await otto.click('Plan maintenance…');
+  await otto.sees(/This replaces the maintenance window/);
   await otto.click('Cancel');
   await otto.click('Pause');
   await otto.click('Cancel planned maintenance');

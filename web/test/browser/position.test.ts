@@ -37,6 +37,7 @@ test('job: keep a watch at the control position', async (world) => {
   await ada.click(ada.row(/Unknown addressee.*181032/));
   await ada.click('Add to the user table and convert…');
   await ada.type('control');
+  await ada.click('Review and save');
   await ada.click('Add and convert');
   await ada.sees('ada has reconverted');
 

@@ -2,14 +2,15 @@
 // Who may sign in, who has, and what they did.
 import { useState } from 'preact/hooks';
 import { now } from '../../clock';
-import { nameOf, withQuery } from '../../format';
-import { SetPassword } from '../../frame/dialogs';
-import { RemoveSecondFactor } from '../../frame/second-factor';
+import { encodeSegment, nameOf, withQuery } from '../../format';
+import { OwnPassword } from '../../frame/dialogs';
+import { ACCOUNT_PASSWORD, useNewPassword } from '../../frame/new-password';
 import { live } from '../../live';
 import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
 import { navigate, param } from '../../router';
 import { may, session } from '../../session';
+import { shellCommand } from '../../text';
 import { iso } from '../../time';
 import {
   Button,
@@ -25,6 +26,8 @@ import {
   Time,
   type Column,
 } from '../../ui';
+import { changeOf, useObject } from '../changes/change';
+import { ChangeDialog, ReviewEdit } from '../changes/edit';
 import { DeleteDialog } from '../directory/actions';
 import { Properties } from '../directory/properties';
 import { RecentEvents } from '../events/recent';
@@ -102,16 +105,34 @@ function accountsOf(objects: Record<Api.Dn, object>, sessions?: Console.Sessions
     ...attributes,
     dn,
     name: nameOf(dn),
-    href: `/accounts/${encodeURIComponent(nameOf(dn))}`,
+    href: `/accounts/${encodeSegment(nameOf(dn))}`,
     last: sessions?.['last-sign-in'][dn],
     signedIn: sessions?.sessions.some(({ account }) => account === dn) ?? false,
   }));
 }
 
+function SetPassword({ base, onClose }: { base: Api.DirectoryObject; onClose: () => void }) {
+  const { password, mistakes, fields } = useNewPassword(ACCOUNT_PASSWORD);
+  const change = changeOf('POST /password', { body: { account: base.dn, password } });
+  return (
+    <ChangeDialog
+      title={`Password for ${nameOf(base.dn)}`}
+      fields={['password']}
+      values={{ 'password-hash': 'new' }}
+      change={(body: Api.Attributes) => (body['password-hash'] ? change : undefined)}
+      command={shellCommand(['x400-admin', '--password', nameOf(base.dn)])}
+      {...{ base, mistakes, onClose }}
+    >
+      {fields}
+    </ChangeDialog>
+  );
+}
+
 function OneAccount({ name, account, tab }: { name: string; account?: Account; tab?: string }) {
   const [asking, setAsking] = useState(false);
   const [deleting, setDeleting] = useState(false);
-  const [removing, setRemoving] = useState(false);
+  const [removing, setRemoving] = useState<Api.DirectoryObject>();
+  const object = useObject(account?.dn).data;
   const up = { href: '/accounts', label: 'Accounts' };
   if (!account)
     return (
@@ -133,7 +154,7 @@ function OneAccount({ name, account, tab }: { name: string; account?: Account; t
           </Button>
         )}
         {account['totp-secret'] && (
-          <Button need="configure" onClick={() => setRemoving(true)}>
+          <Button need="configure" disabled={!object} onClick={() => setRemoving(object)}>
             Remove 2FA…
           </Button>
         )}
@@ -149,8 +170,22 @@ function OneAccount({ name, account, tab }: { name: string; account?: Account; t
           onApplied={() => navigate(up.href)}
         />
       )}
-      {removing && <RemoveSecondFactor account={account.dn} onClose={() => setRemoving(false)} />}
-      {asking && <SetPassword account={account.dn} onClose={() => setAsking(false)} />}
+      {removing && (
+        <ReviewEdit
+          title={`Remove 2FA from “${name}”`}
+          label="Remove 2FA"
+          danger
+          base={removing}
+          values={{ 'totp-secret': null }}
+          onClose={() => setRemoving(undefined)}
+        >
+          <p>
+            The account is signed out, and needs only its password until a new device is set up.
+          </p>
+        </ReviewEdit>
+      )}
+      {asking && own && <OwnPassword onClose={() => setAsking(false)} />}
+      {asking && !own && object && <SetPassword base={object} onClose={() => setAsking(false)} />}
     </>
   );
 }

@@ -5,7 +5,10 @@ import { useState } from 'preact/hooks';
 import { call } from '../../api';
 import { plural } from '../../format';
 import type { Need } from '../../session';
-import { Button, Dialog, Field, SelectField, TextField, toast } from '../../ui';
+import { attempt, Button, Dialog, Field, SelectField, TextField, toast } from '../../ui';
+import { changeOf } from '../changes/change';
+import { ChangeDialog } from '../changes/edit';
+import { applyCommand, asYaml } from '../directory/values';
 import { OrderPreview } from './preview';
 
 /** Counts the orders of this browser, so that what is shown follows them at once. */
@@ -102,24 +105,34 @@ export function DraftDialog({ gateway, action, about, onClose }: ActionProps) {
 
 function UserDialog({ gateway, action, about, row, onClose }: ActionProps & { row: Api.Dn }) {
   const [text, setText] = useState('');
-  async function run() {
+  async function change() {
     const { address } = await call('GET /v1/address', { query: { text } });
-    await call('PUT /v1/objects{dn}', {
+    const body = { class: 'aftn-user', 'or-address': address };
+    return changeOf('PUT /v1/objects{dn}', {
       path: { dn: row },
-      body: { class: 'aftn-user', 'or-address': address },
+      body,
+      headers: { 'If-None-Match': '*' },
     });
-    await order(gateway, { ...about, action: action.action });
-    onClose();
   }
   return (
-    <Dialog title={action.label} onClose={onClose} submit={{ label: 'Add and convert', run }}>
-      <TextField
-        label="O/R address"
-        hint={`The O/R address or mailbox name to map ${row.slice(-8)} to`}
-        value={text}
-        onChange={setText}
-      />
-    </Dialog>
+    <ChangeDialog
+      title={action.label}
+      label="Add and convert"
+      fields={['or-address']}
+      command={applyCommand(asYaml(row, { 'or-address': text }))}
+      onApplied={() => attempt(() => order(gateway, { ...about, action: action.action }))}
+      {...{ change, onClose }}
+    >
+      {(errors) => (
+        <TextField
+          label="O/R address"
+          hint={`The O/R address or mailbox name to map ${row.slice(-8)} to`}
+          value={text}
+          onChange={setText}
+          error={errors['or-address']}
+        />
+      )}
+    </ChangeDialog>
   );
 }
 

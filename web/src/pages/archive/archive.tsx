@@ -27,6 +27,7 @@ import {
 } from '../../ui';
 import { BulkBar, type SelectedProps } from '../bulk/bar';
 import { useRowSelection, type RowSelection } from '../bulk/rows';
+import { changeOf } from '../changes/change';
 import { Review } from '../changes/review';
 import { fieldHref } from '../connectors/links';
 import { Correspondent } from '../correspondent';
@@ -119,10 +120,10 @@ function TurnOn({ server }: { server: Api.Dn }) {
         <Review
           title="Enable archiving"
           command={shellCommand(['x400ctl', 'set', server, 'archive=true'])}
-          change={(query) =>
-            call('PATCH /v1/objects{dn}', { path: { dn: server }, query, body: { archive: true } })
-          }
-          onApplied={() => setAsked(false)}
+          change={changeOf('PATCH /v1/objects{dn}', {
+            path: { dn: server },
+            body: { archive: true },
+          })}
           onClose={() => setAsked(false)}
         />
       )}

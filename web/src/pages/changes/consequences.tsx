@@ -61,12 +61,20 @@ export function losesPassword({ changes }: Api.ChangeResult): boolean {
   );
 }
 
-export function Impact({ plan }: { plan: Api.ChangeResult }) {
+interface PlanProps {
+  plan: Api.ChangeResult;
+  reverts: boolean;
+}
+
+/** A revert ends what a mistake has started, which x400d cannot tell from a new harm. */
+export function Impact({ plan, reverts }: PlanProps) {
   if (!plan.harms) return null;
   return (
-    <Notice tone="bad">
+    <Notice tone={reverts ? 'warn' : 'bad'}>
       <p>
-        <b>This change will cause problems.</b>
+        <b>
+          {reverts ? 'Check that you intend these effects.' : 'This change will cause problems.'}
+        </b>
       </p>
       {plan.harms.map(({ text }) => (
         <p key={text}>
@@ -156,9 +164,18 @@ export function SheetReport({ sheet }: { sheet: Api.SheetReport }) {
 }
 
 /** Shows the general warnings. The harms at the start of `plan.warnings` are skipped. */
-export function Warnings({ plan }: { plan: Api.ChangeResult }) {
+export function Warnings({ plan, reverts }: PlanProps) {
   const all = [...notReverted(plan), ...plan.warnings.slice(plan.harms?.length).map(nameOf)];
   if (losesPassword(plan)) all.unshift('The old password is not kept, so it cannot be restored.');
+  if (
+    reverts &&
+    plan.changes.some(
+      (one) => one.class === 'mailbox' && one.change === 'added' && !one['renamed-from'],
+    )
+  )
+    all.push(
+      'A restored mailbox gets back only the mail that was kept, not moved or deleted mail.',
+    );
   if (!all.length) return null;
   return (
     <Notice tone="warn">

@@ -69,6 +69,15 @@ function Side({
   );
 }
 
+/** Keeps only what changes besides the name, such as a new address. */
+function asRename(removal: Api.ObjectChange, all: readonly Api.ObjectChange[]): Api.ObjectChange {
+  const added = all.find(({ object }) => object === removal['renamed-to'])?.attributes ?? {};
+  const changed = Object.entries(removal.attributes)
+    .map(([name, old]) => [name, { ...old, to: added[name]?.to ?? null }] as const)
+    .filter(([, { from, to }]) => JSON.stringify(from) !== JSON.stringify(to));
+  return { ...removal, change: 'changed', attributes: Object.fromEntries(changed) };
+}
+
 function ObjectRows({ change, schema }: { change: Api.ObjectChange; schema?: Api.ClassSchema }) {
   const renamed = change['renamed-to'];
   return (
@@ -88,7 +97,7 @@ function ObjectRows({ change, schema }: { change: Api.ObjectChange; schema?: Api
           )}
         </th>
       </tr>
-      {Object.entries(renamed ? {} : change.attributes).map(([name, values]) => {
+      {Object.entries(change.attributes).map(([name, values]) => {
         const side = (which: Which) => (
           <Side change={values} which={which} field={schema?.properties[name]} />
         );
@@ -129,7 +138,7 @@ export function Difference({
   // x400d lists a rename as a removal and an addition. To people it is one changed object.
   const changes = all
     .filter((change) => !change['renamed-from'])
-    .map((change) => (change['renamed-to'] ? { ...change, change: 'changed' as const } : change));
+    .map((change) => (change['renamed-to'] ? asRename(change, all) : change));
   const classes = useSchema().data;
   const [shown, setShown] = useState(OBJECTS_AT_ONCE);
   const totals = Object.keys(TONES).map(

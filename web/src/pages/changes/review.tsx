@@ -3,7 +3,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { asApiError, call, type ApiError } from '../../api';
-import { nameOf, plural, type Query } from '../../format';
+import { nameOf, plural } from '../../format';
 import { useLoad } from '../../resource';
 import {
   attempt,
@@ -16,6 +16,9 @@ import {
   TextField,
   toast,
 } from '../../ui';
+import { ChangedNotice } from '../directory/conflict';
+import { same } from '../directory/values';
+import { changeOf, sendChange, type Change } from './change';
 import {
   Impact,
   losesPassword,
@@ -30,14 +33,11 @@ import {
 import { Difference } from './difference';
 import { RulePreviews } from './rule-preview';
 
-export const ifMatch = (revision?: number) =>
-  revision ? { 'If-Match': `"${revision}"` } : undefined;
-
-interface ReviewProps {
+export interface ReviewProps {
   title: string;
-  /** Sends the change: first as a dry run, then with the revision that the dry run saw. */
-  change: (query: Query, seen?: number) => Promise<Api.ChangeResult>;
-  /** The dry run is repeated when this changes. */
+  /** A function is called before each dry run. What is applied is what the dry run has sent. */
+  change: Change | (() => Promise<Change>);
+  /** For a function: the dry run is repeated when this changes. */
   question?: string;
   /** The same for the shell. */
   command: string;
@@ -47,13 +47,15 @@ interface ReviewProps {
   danger?: boolean;
   /** Why it cannot be applied yet. */
   blocked?: string | false;
+  /** What happens beyond the configuration, so that a revert cannot undo it. */
+  irreversible?: string | false;
   /** Said if there is no difference. */
   nothing?: string;
   /** The text of a site file. */
   source?: string;
   /** For a form that marks its fields; the dialog then opens only when the dry run has answered. */
   onRefused?: (error: ApiError) => void;
-  onApplied?: () => void;
+  onApplied?: (result: Api.ChangeResult) => void;
   onClose: () => void;
   children?: ComponentChildren;
 }
@@ -82,58 +84,77 @@ function undoText({ changes: [first, ...others], sheet }: Api.ChangeResult): str
   return `reverts the change to ${what} in ${name}`;
 }
 
-function tellApplied(result: Api.ChangeResult): void {
+function tellApplied(result: Api.ChangeResult, irreversible: boolean): void {
   async function undo() {
     const back = await call('POST /v1/revisions/{id}/revert', { path: { id: result.revision } });
     tell(back.changes.length ? 'Reverted.' : 'Nothing was changed.', back);
   }
   if (!result.changes.length) tell('Nothing was changed.', result);
-  else if (losesPassword(result)) tell('Applied.', result);
+  else if (irreversible || losesPassword(result)) tell('Applied.', result);
   else tell(`Applied. Undo ${undoText(result)}.`, result, undo);
 }
 
-function useReview({ change, question = '', onRefused, onApplied, onClose }: ReviewProps) {
-  const [overtaken, setOvertaken] = useState(0);
-  const dry = useLoad(`${overtaken} ${question}`, () => change({ 'dry-run': true }));
-  const plan = dry.error || dry.loading ? undefined : dry.data;
+const effectOf = ({ changes, harms, sheet }: Api.ChangeResult) => [changes, harms, sheet];
+
+/** A colleague's change is no conflict as long as ours has the effect that was reviewed. */
+async function applyAsReviewed(sent: Change, plan: Api.ChangeResult, comment: string) {
+  for (let revision = plan.revision; ;) {
+    const result = await sendChange(sent, { comment, 'if-revision': revision });
+    if (!result.withheld) return result;
+    if (result.revision === revision || !same(effectOf(result), effectOf(plan))) return;
+    revision = result.revision;
+  }
+}
+
+function useReview({ change, question, irreversible, onRefused, onApplied, onClose }: ReviewProps) {
+  // `dn` is set if the object itself has changed.
+  const [overtaken, setOvertaken] = useState<{ revision: number; dn?: Api.Dn }>();
+  const asked = question ?? JSON.stringify({ ...change, raw: undefined });
+  // No mail is left behind if the page goes on to delete it.
+  const told = (result: Api.ChangeResult) => ({
+    ...result,
+    warnings: result.warnings.filter(
+      (text) => !(irreversible && result['left-behind']?.includes(text)),
+    ),
+  });
+  const dry = useLoad(`${overtaken?.revision} ${asked}`, async () => {
+    const sent = typeof change === 'function' ? await change() : change;
+    return { sent, plan: told(await sendChange(sent, { 'dry-run': true })) };
+  });
+  const { sent, plan } = (!dry.error && !dry.loading && dry.data) || {};
   const [open, setOpen] = useState(!onRefused);
   useEffect(() => {
     if (dry.error) onRefused?.(dry.error);
     if (!dry.loading) setOpen(true);
   }, [dry.error, dry.loading]);
   async function apply(comment: string, ids: Api.Id[]) {
-    // Never apply a change whose impact the user has not seen.
-    const condition = plan?.harms ? { 'if-revision': plan.revision } : { 'if-no-impact': true };
-    const result = await change({ comment, ...condition }, plan?.revision).catch(
-      (error: unknown) => {
-        if (asApiError(error).status !== 412) throw error;
-      },
-    );
-    if (!result || result.withheld) return setOvertaken(overtaken + 1);
+    if (!sent || !plan) return;
+    let dn: Api.Dn | undefined;
+    const result = await applyAsReviewed(sent, plan, comment).catch((error: unknown) => {
+      if (asApiError(error).status !== 412) throw error;
+      dn = sent.path?.dn?.toString();
+    });
+    if (!result) return setOvertaken({ revision: plan.revision, dn });
     onClose();
-    onApplied?.();
-    tellApplied(result); // on the page to which onApplied() has led
+    onApplied?.(result);
+    tellApplied(told(result), Boolean(irreversible)); // on the page to which onApplied() has led
     if (!ids.length) return;
     await attempt(async () => {
       await call('POST /v1/queue/orders', { body: { action: 'reroute', ids, comment } });
       toast(`Rerouting ${plural(ids.length, 'message')}; see Queues.`);
     });
   }
-  return { dry, plan, open, overtaken, apply };
+  return { dry, sent, plan, open, overtaken, apply };
 }
 
 export function Review(props: ReviewProps) {
-  const {
-    title,
-    label = 'Apply',
-    nothing = 'There are no changes to apply',
-    blocked,
-    onClose,
-  } = props;
-  const { dry, plan, open, overtaken, apply } = useReview(props);
+  const { title, label = 'Apply', blocked, onClose } = props;
+  const nothing = props.nothing ?? 'There are no changes to apply';
+  const { dry, sent, plan, open, overtaken, apply } = useReview(props);
   const [comment, setComment] = useState('');
   const [reroute, setReroute] = useState(false);
   const ids = movable(plan);
+  const reverts = sent?.route === 'POST /v1/revisions/{id}/revert';
   const empty = plan?.changes.length === 0;
   if (!open) return null;
   return (
@@ -151,17 +172,18 @@ export function Review(props: ReviewProps) {
         run: () => apply(comment, reroute ? ids : []),
       }}
     >
-      {overtaken > 0 && (
-        <Notice tone="warn">
-          Not applied: the configuration has changed in the meantime. Review the change again.
-        </Notice>
+      {overtaken && (
+        <ChangedNotice dn={overtaken.dn}>
+          Your change was not applied. Review it again.
+        </ChangedNotice>
       )}
       {props.children}
+      {props.irreversible && <Notice tone="bad">{props.irreversible}</Notice>}
       {dry.loading && <Skeleton />}
       <Refusal error={dry.error} source={props.source} />
-      {plan && <Impact plan={plan} />}
+      {plan && <Impact plan={plan} reverts={reverts} />}
       {plan?.sheet && <SheetReport sheet={plan.sheet} />}
-      {plan && <Warnings plan={plan} />}
+      {plan && <Warnings plan={plan} reverts={reverts} />}
       {empty && <Empty title={nothing} />}
       <RulePreviews previews={plan?.['rule-previews']} />
       {plan && !blocked && <Difference changes={plan.changes} total={plan.sheet?.changes} />}
@@ -195,9 +217,7 @@ export function RevertDialog({ id, onClose }: { id: number; onClose: () => void 
       nothing="There is nothing to revert"
       command={`x400ctl revision revert ${id}`}
       onClose={onClose}
-      change={(query, seen) =>
-        call('POST /v1/revisions/{id}/revert', { path: { id }, query, headers: ifMatch(seen) })
-      }
+      change={changeOf('POST /v1/revisions/{id}/revert', { path: { id } })}
     />
   );
 }

@@ -12,7 +12,6 @@ import { queueFilter } from './links';
 
 type Dns = readonly Api.Dn[];
 const MINUTE_MS = 60_000;
-const WOULD_CANCEL = 'This would cancel the planned maintenance. Use “Until…” instead.';
 const DONE = {
   open: 'Trying',
   collect: 'Collecting mail via',
@@ -25,13 +24,20 @@ const DONE = {
 export const named = (dns: Dns): string =>
   dns.length === 1 ? `“${dns.map(nameOf).join()}”` : plural(dns.length, 'connector');
 
-/** Goes on after a refusal. Returns those with which it worked, and throws if there is none. */
-async function withEach(dns: Dns, request: (dn: Api.Dn) => Promise<unknown>): Promise<Dns> {
+/**
+ * Goes on after a refusal, and shows x400d's warnings. Returns those with which it worked, and throws
+ * if there is none.
+ */
+async function withEach(dns: Dns, request: (dn: Api.Dn) => Promise<{ warnings?: string[] }>) {
   const done: Api.Dn[] = [];
   let refusal = '';
   for (const dn of dns) {
     await request(dn).then(
-      () => done.push(dn),
+      ({ warnings }) => {
+        done.push(dn);
+        if (warnings?.length)
+          toast(`${named([dn])}: ${warnings.join(' ')}`, { tone: 'warn', seconds: 30 });
+      },
       (error) => (refusal = asApiError(error).message.replace(dn, () => nameOf(dn))),
     );
   }
@@ -48,6 +54,16 @@ export async function act(action: keyof typeof DONE, dns: Dns): Promise<void> {
   toast(`${DONE[action]} ${named(done)}`, {
     undo: action === 'disable' ? () => act('enable', done) : undefined,
   });
+}
+
+const hasWindow = (c?: Api.Connector) => Boolean(c?.['planned-pause'] ?? c?.pause?.['from-ms']);
+
+async function cancelMaintenance(dns: Dns): Promise<void> {
+  const query = { 'only-maintenance': true };
+  const done = await withEach(dns, (dn) =>
+    call('POST /v1/connectors{dn}/resume', { path: { dn }, query }),
+  );
+  toast(`Maintenance cancelled for ${named(done)}`);
 }
 
 async function pause(
@@ -67,30 +83,18 @@ async function pause(
   );
   const hadPause = done.some((dn) => before[dn]?.pause ?? before[dn]?.['planned-pause']);
   const undo = hadPause ? undefined : () => act('resume', done);
-  const replaced = done.filter((dn) => before[dn]?.['planned-pause']);
-  if (replaced.length)
-    toast(`The maintenance previously planned for ${named(replaced)} has been cancelled`, {
-      seconds: 30,
-    });
   const action = from ? 'Maintenance planned for' : 'Paused';
   const ending = until ? ` until ${timeText(until, 'minute')}` : '';
   toast(`${action} ${named(done)}${ending}`, { undo });
 }
 
-function PauseDialog({
-  dns,
-  planned,
-  onClose,
-}: {
-  dns: Dns;
-  planned: boolean;
-  onClose: () => void;
-}) {
+function PauseDialog(props: { dns: Dns; planned: boolean; onClose: () => void }) {
+  const { dns, planned, onClose } = props;
   const [from, setFrom] = useState('');
   const [until, setUntil] = useState('');
   const [urgentPasses, setUrgentPasses] = useState(!planned);
   const [error, setError] = useState<string>();
-  const replaced = dns.filter((dn) => live.connectorsByDn.value[dn]?.['planned-pause']);
+  const replaced = dns.filter((dn) => planned && hasWindow(live.connectorsByDn.value[dn]));
   const local = preferences.value.localTime;
   function parse(time: string) {
     if (!time) return undefined;
@@ -111,9 +115,7 @@ function PauseDialog({
       submit={{ label: planned ? 'Plan' : 'Pause', run }}
     >
       {replaced.length > 0 && (
-        <Notice tone="warn">
-          This cancels the maintenance that is planned for {named(replaced)}.
-        </Notice>
+        <Notice tone="warn">This replaces the maintenance window of {named(replaced)}.</Notice>
       )}
       {planned && (
         <TextField
@@ -129,7 +131,7 @@ function PauseDialog({
         type="datetime-local"
         hint={
           planned
-            ? 'During maintenance, mail is queued without an alert, unless it is urgent or about to expire.'
+            ? 'During maintenance, mail is queued without an alert. Only mail that is about to expire, and urgent air traffic mail, still raise one.'
             : 'Leave empty to pause until resumed manually. Inbound mail is still accepted.'
         }
         value={until}
@@ -152,12 +154,10 @@ const pauseMenuItems = (
 ): MenuItem[] => [
   {
     label: 'For 10 minutes, except urgent mail',
-    disabled: planned.length > 0 && WOULD_CANCEL,
     run: () => pause(all, now.peek() + 10 * MINUTE_MS),
   },
   {
     label: 'For 1 hour, except urgent mail',
-    disabled: planned.length > 0 && WOULD_CANCEL,
     run: () => pause(all, now.peek() + 60 * MINUTE_MS),
   },
   { label: 'Until…', run: () => setDialog('pause') },
@@ -165,7 +165,7 @@ const pauseMenuItems = (
   {
     label: 'Cancel planned maintenance',
     disabled: !planned.length && 'No maintenance is planned',
-    run: () => act('resume', planned),
+    run: () => cancelMaintenance(planned),
   },
 ];
 
@@ -186,7 +186,7 @@ export function ConnectorActions(props: {
   const disabled = dnsWhere((c) => !c.enabled);
   const open = dnsWhere((c) => c.associations);
   const queued = dnsWhere((c) => c.queued);
-  const planned = dnsWhere((c) => c['planned-pause']);
+  const planned = dnsWhere(hasWindow);
   const label = (verb: string, dns: Dns) =>
     props.counted && dns.length ? `${verb} ${dns.length}` : verb;
   const common = { need: 'operate', disabled: !all.length && 'Select connectors first' } as const;

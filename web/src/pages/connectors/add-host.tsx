@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog that adds the address of a rejected partner to its connector.
-import { call } from '../../api';
-import { nameOf, type Query } from '../../format';
+import { nameOf } from '../../format';
 import { shellCommand } from '../../text';
 import { Notice } from '../../ui';
-import { ifMatch, Review } from '../changes/review';
-import { ownValues } from '../directory/values';
+import { changeOf } from '../changes/change';
+import { Review } from '../changes/review';
 
 interface AddHostProps {
   dn: Api.Dn;
@@ -16,23 +15,15 @@ interface AddHostProps {
 }
 
 export function AddHostDialog({ dn, host, authenticated, onClose }: AddHostProps) {
-  // The list is read again for each request, so that a colleague's change to it is kept.
-  async function change(query: Query) {
-    const object = await call('GET /v1/objects{dn}', { path: { dn } });
-    const hosts = (ownValues(object)['remote-hosts'] ?? []) as string[];
-    return call('PATCH /v1/objects{dn}', {
-      path: { dn },
-      query,
-      body: { 'remote-hosts': [...new Set([...hosts, host])] },
-      headers: ifMatch(object.revision),
-    });
-  }
   return (
     <Review
       title={`Add ${host} to “${nameOf(dn)}”`}
       nothing="This address is already listed"
       command={shellCommand(['x400ctl', 'set', dn, `remote-hosts+=${host}`])}
-      change={change}
+      change={changeOf('PATCH /v1/objects{dn}', {
+        path: { dn },
+        body: { 'remote-hosts+': [host] },
+      })}
       onClose={onClose}
     >
       {!authenticated && (

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Other pages propose a change by putting it into the connector's draft. No URL does that, so no
 // link from outside can.
-import { call } from '../../api';
 import { navigate } from '../../router';
+import { readObject } from '../changes/change';
 import { draftOf } from '../directory/draft';
 import { loadSchema } from '../directory/schema';
 import { ownValues, same, type Value } from '../directory/values';
@@ -14,10 +14,7 @@ export async function proposeItem(
   name: string,
   item: string | Api.AddressSpace,
 ): Promise<void> {
-  const [{ connector }, object] = await Promise.all([
-    loadSchema(),
-    call('GET /v1/objects{dn}', { path: { dn }, query: { effective: true } }),
-  ]);
+  const [{ connector }, object] = await Promise.all([loadSchema(), readObject(dn)]);
   if (!connector) return;
   const draft = draftOf(dn, connector, object);
   const items = ({ ...ownValues(object), ...draft.changes }[name] ?? []) as (typeof item)[];

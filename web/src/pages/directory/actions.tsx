@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // What can be done with a node of the directory as a whole.
-import { useRef } from 'preact/hooks';
-import { call } from '../../api';
 import { nameOf } from '../../format';
 import { navigate } from '../../router';
 import { shellCommand } from '../../text';
 import { copy, type MenuItem } from '../../ui';
-import { ifMatch, Review } from '../changes/review';
-import { isPerson, LeaveDialog } from '../people/leave';
+import { changeOf, readObject } from '../changes/change';
+import { Review } from '../changes/review';
+import { isPerson, LeaveDialog, type RemovalProps } from '../people/leave';
 import { classRank, classWords, duplicateHref, fitsShape, newHref } from './names';
 import { canBeRenamed } from './rename';
 import type { Schema } from './schema';
 import { asYaml, ownValues } from './values';
-
-const read = (dn: Api.Dn) => call('GET /v1/objects{dn}', { path: { dn } });
 
 /** undefined: a container. */
 export function classOf(dn: Api.Dn, classes: Schema): string | undefined {
@@ -48,7 +45,7 @@ export function nodeItems(
   if (!className) return common;
   return [
     ...common,
-    { label: 'Copy as YAML', run: async () => copy(asYaml(dn, ownValues(await read(dn)))) },
+    { label: 'Copy as YAML', run: async () => copy(asYaml(dn, ownValues(await readObject(dn)))) },
     ...(canBeRenamed(className)
       ? [{ label: 'Rename…', need: 'configure' as const, run: () => onRename(dn) }]
       : []),
@@ -57,15 +54,7 @@ export function nodeItems(
   ];
 }
 
-export function DeleteDialog({
-  dn,
-  ...handlers
-}: {
-  dn: Api.Dn;
-  onApplied?: () => void;
-  onClose: () => void;
-}) {
-  const seen = useRef<number>();
+export function DeleteDialog({ dn, ...handlers }: RemovalProps) {
   if (isPerson(dn)) return <LeaveDialog dn={dn} {...handlers} />;
   return (
     <Review
@@ -74,14 +63,12 @@ export function DeleteDialog({
       danger
       command={shellCommand(['x400ctl', 'delete', dn])}
       {...handlers}
-      change={async (query) => {
-        if (query['dry-run']) seen.current = (await read(dn)).revision;
-        return call('DELETE /v1/objects{dn}', {
+      change={async () =>
+        changeOf('DELETE /v1/objects{dn}', {
           path: { dn },
-          query,
-          headers: ifMatch(seen.current),
-        });
-      }}
+          version: (await readObject(dn)).revision,
+        })
+      }
     />
   );
 }

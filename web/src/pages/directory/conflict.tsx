@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Somebody else has changed the object since the draft began: then, theirs and yours.
-import { plural } from '../../format';
+import type { ComponentChildren } from 'preact';
+import { nameOf, plural } from '../../format';
+import { live } from '../../live';
 import { useApi } from '../../resource';
 import { Notice, Text, Time } from '../../ui';
 import { mergeLists, missingFrom } from './list-merge';
@@ -63,15 +65,14 @@ export function threeWays(
     .map((line) => withMerge(line, schema.properties[line.name]));
 }
 
-export function ChangedNotice({ object }: { object: Api.DirectoryObject }) {
-  const { data } = useApi('GET /v1/revisions/{id}', {
-    path: { id: object.revision },
-    query: { limit: 1 },
-  });
+/** The one notice of a conflict. Without `dn`, it is about the whole configuration. */
+export function ChangedNotice({ dn, children }: { dn?: Api.Dn; children?: ComponentChildren }) {
+  const query = { object: dn, limit: 1 };
+  const data = useApi('GET /v1/revisions', { query }, { on: [live.revision.value] }).data?.items[0];
+  const what = dn ? `“${nameOf(dn)}”` : 'the configuration';
   return (
     <Notice tone="warn">
-      <Text>{data?.user ?? 'Another user'}</Text> changed this {String(object.object.class)} while
-      you were editing it
+      <Text>{`${data?.user ?? 'Another user'} changed ${what} while you were editing it`}</Text>
       {data && (
         <>
           , at <Time ms={data['time-ms']} />
@@ -82,7 +83,8 @@ export function ChangedNotice({ object }: { object: Api.DirectoryObject }) {
         <q>
           <Text>{data.comment}</Text>
         </q>
-      )}
+      )}{' '}
+      {children}
     </Notice>
   );
 }

@@ -26,6 +26,18 @@ const drafts = signal<Record<string, Kept | undefined>>({});
 
 export const draftBase = (dn: Api.Dn) => drafts.value[dn.toLowerCase()]?.base;
 
+export const unsavedCount = (dn: Api.Dn) =>
+  Object.keys(drafts.value[dn.toLowerCase()]?.typed ?? {}).length;
+
+/** Unsaved changes follow an object to the DN that it has got in this revision. */
+export function moveDraft(from: Api.DirectoryObject, dn: Api.Dn, revision: number): void {
+  const { [from.dn.toLowerCase()]: kept, ...others } = drafts.value;
+  // The old values stay the base, so that a colleague's change before the rename is still found.
+  const isCurrent = kept?.base?.revision === from.revision;
+  const base = kept?.base && { ...kept.base, dn, ...(isCurrent && { revision }) };
+  if (kept) drafts.value = { ...others, [dn.toLowerCase()]: { ...kept, base } };
+}
+
 function without<T>(record: Record<string, T>, name: string): Record<string, T> {
   return Object.fromEntries(Object.entries(record).filter(([other]) => other !== name));
 }

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the address that x400d would make of the name of a new mailbox or list, while it is typed.
-import { useEffect, useState } from 'preact/hooks';
 import { call } from '../../api';
-import { useLoad } from '../../resource';
+import { useLoad, useSettled } from '../../resource';
 import { whyNot } from '../../session';
 import { Button, Text } from '../../ui';
 
-const TYPING_PAUSE_MS = 200;
 /** Until a name is typed, this one shows what the addresses of the site look like. */
 const SAMPLE = 'Firstname Surname';
 
@@ -19,12 +17,7 @@ export function useMadeAddress(
   site: Api.Dn | undefined,
   typed: string,
 ): string | undefined {
-  const wanted = typed || (className === 'list' ? 'Name' : SAMPLE);
-  const [name, setName] = useState(wanted);
-  useEffect(() => {
-    const timer = setTimeout(() => setName(wanted), TYPING_PAUSE_MS);
-    return () => clearTimeout(timer);
-  }, [wanted]);
+  const name = useSettled(typed || (className === 'list' ? 'Name' : SAMPLE));
   const asks = getsAddressFromName(className) && !whyNot('configure');
   const { data, error } = useLoad(asks ? `${site} ${name}` : null, (signal) =>
     call('POST /v1/objects', {

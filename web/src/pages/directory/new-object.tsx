@@ -3,12 +3,13 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { call, type ApiError } from '../../api';
-import { nameOf, type Query } from '../../format';
+import { nameOf } from '../../format';
 import { connectorHref, live } from '../../live';
 import { useLoad } from '../../resource';
 import { back, navigate, param, withParams } from '../../router';
 import { visible } from '../../text';
 import { Button, Copy, Empty, Loaded, PageHead, SelectField, TextField } from '../../ui';
+import { changeOf, readObject } from '../changes/change';
 import { Review } from '../changes/review';
 import { TestConnection } from '../connectors/test';
 import { draftOf, errorsOf, fieldErrors } from './draft';
@@ -27,9 +28,6 @@ import { applyCommand, asYaml, ownValues } from './values';
 
 /** What was typed as the name, by draft. */
 const names = signal<Record<string, string | undefined>>({});
-
-const read = (dn: Api.Dn) =>
-  call('GET /v1/objects{dn}', { path: { dn }, query: { effective: true } });
 
 async function allOf(className: string, parent?: Api.Dn): Promise<Api.Dn[]> {
   const { items } = await call('GET /v1/directory', {
@@ -50,7 +48,7 @@ async function prepare(classes: Schema, schema: Api.ClassSchema, like: Api.Dn) {
   const owner = Object.keys(classes).find(
     (name) => classes[name]?.['x-name'] === ownerShape(schema['x-name']),
   );
-  const original = like ? ownValues(await read(like)) : {};
+  const original = like ? ownValues(await readObject(like)) : {};
   const values: Api.Attributes = {};
   for (const { name, needed, format, 'x-refers': refers, 'x-unique': unique } of attributesOf(
     schema,
@@ -109,11 +107,11 @@ function useName(id: string, owners: Api.Dn[], shape: string, suggested: string)
 }
 
 /** Neither route replaces an object. The first also makes a missing address or rule position. */
-function create(className: string, dn: Api.Dn, attributes: Api.Attributes, query: Query) {
+function create(className: string, dn: Api.Dn, attributes: Api.Attributes) {
   if (getsAddressFromName(className) || className === 'rule')
-    return call('POST /v1/objects', { query, body: { class: className, name: dn, attributes } });
+    return changeOf('POST /v1/objects', { body: { class: className, name: dn, attributes } });
   const headers = { 'If-None-Match': '*' };
-  return call('PUT /v1/objects{dn}', { path: { dn }, query, body: attributes, headers });
+  return changeOf('PUT /v1/objects{dn}', { path: { dn }, body: attributes, headers });
 }
 
 interface NewFormProps extends Awaited<ReturnType<typeof prepare>> {
@@ -129,7 +127,7 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
   const [reviewing, setReviewing] = useState(false);
   const defaults = useLoad(name.owner, async () => {
     const [first] = await allOf('mta-defaults', name.owner);
-    return first ? read(first) : undefined;
+    return first ? readObject(first) : undefined;
   }).data;
   useLayoutEffect(() => {
     for (const [attribute, value] of Object.entries({ ...values, ...draft.typed }))
@@ -187,7 +185,7 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
         <Review
           title={`Create “${name.text}”`}
           command={applyCommand(yaml)}
-          change={(query) => create(className, dn, draft.changes, query)}
+          change={create(className, dn, draft.changes)}
           onRefused={refused}
           onApplied={() => leave(() => showCreated(className, dn))}
           onClose={() => setReviewing(false)}

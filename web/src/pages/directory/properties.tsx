@@ -2,15 +2,14 @@
 // The property pages of an object, for every page that shows one.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { call, type ApiError } from '../../api';
+import type { ApiError } from '../../api';
 import { nameOf, plural } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
 import { whyNot } from '../../session';
 import { Button, Copy, Facts, Loaded, Notice, Section, Text } from '../../ui';
+import { useObject } from '../changes/change';
+import { ReviewEdit } from '../changes/edit';
 import { History } from '../changes/history';
-import { ifMatch, Review } from '../changes/review';
-import { ChangedNotice, Conflict, threeWays, type Side } from './conflict';
+import { ChangedNotice } from './conflict';
 import { draftBase, draftOf, fieldErrors, type Draft } from './draft';
 import { Form, showFirstError, type TabbedProps } from './form';
 import { attributesOf, useSchema } from './schema';
@@ -76,73 +75,6 @@ function Removed(edited: Edited) {
   );
 }
 
-function ReviewDraft({
-  object,
-  schema,
-  draft,
-  href,
-  reload,
-  onClose,
-}: Edited & Pick<TabbedProps, 'href'> & { reload: () => void; onClose: () => void }) {
-  // A choice holds only against the revision for which it was made.
-  const [choices, setChoices] = useState<Record<string, Side>>({});
-  const choice = (name: string) => choices[`${object.revision} ${name}`];
-  const lines = threeWays(draft.base ?? object, object, draft.changes, schema);
-  const meeting = lines.filter(({ meets }) => meets);
-  const body = Object.fromEntries(
-    Object.entries(draft.changes)
-      .filter(([name]) => choice(name) !== 'theirs')
-      .map(([name, value]) => [name, lines.find((line) => line.name === name)?.merged ?? value]),
-  );
-  function refused(error: ApiError) {
-    const errors = fieldErrors(error, object.dn);
-    if (error.status === 412) reload();
-    if (!errors) return;
-    draft.mark(errors);
-    onClose();
-    showFirstError(errors, attributesOf(schema), href);
-  }
-  function applied() {
-    draft.discard();
-    reload();
-  }
-  return (
-    <Review
-      title={`Change “${nameOf(object.dn)}”`}
-      label={lines.length && !meeting.length ? 'Merge and apply' : 'Apply'}
-      question={JSON.stringify([object.revision, body])}
-      change={(query) =>
-        call('PATCH /v1/objects{dn}', {
-          path: { dn: object.dn },
-          query,
-          body,
-          headers: ifMatch(object.revision),
-        })
-      }
-      blocked={meeting.some(({ name }) => !choice(name)) && 'Resolve the conflicts first'}
-      command={setCommand(object.dn, body, schema)}
-      onRefused={refused}
-      onApplied={applied}
-      onClose={onClose}
-    >
-      {lines.length > 0 && (
-        <>
-          <ChangedNotice object={object} />
-          <Conflict
-            {...{ lines, schema, choice }}
-            onChoose={(name, side) =>
-              setChoices({ ...choices, [`${object.revision} ${name}`]: side })
-            }
-          />
-          {meeting.length > 0 && (
-            <p>Choose their value or yours for each setting that you both changed.</p>
-          )}
-        </>
-      )}
-    </Review>
-  );
-}
-
 function Editor({
   actions,
   reload,
@@ -152,6 +84,17 @@ function Editor({
   const { object, draft, href } = form;
   const [reviewing, setReviewing] = useState(false);
   const changed = Object.keys(draft.changes).length;
+  function refused(error: ApiError) {
+    const errors = fieldErrors(error, object.dn);
+    if (!errors) return;
+    draft.mark(errors);
+    setReviewing(false);
+    showFirstError(errors, attributesOf(schema), href);
+  }
+  function applied() {
+    draft.discard();
+    reload();
+  }
   const bar = (
     <>
       <Button
@@ -179,7 +122,7 @@ function Editor({
   return (
     <>
       {changed > 0 && !reviewing && draft.base?.revision !== object.revision && (
-        <ChangedNotice object={object} />
+        <ChangedNotice dn={object.dn} />
       )}
       <Form
         {...form}
@@ -189,8 +132,12 @@ function Editor({
         onSubmit={() => setReviewing(changed > 0)}
       />
       {reviewing && (
-        <ReviewDraft
-          {...{ object, schema, draft, href, reload }}
+        <ReviewEdit
+          title={`Change “${nameOf(object.dn)}”`}
+          base={draft.base ?? object}
+          values={draft.changes}
+          onRefused={refused}
+          onApplied={applied}
           onClose={() => setReviewing(false)}
         />
       )}
@@ -200,11 +147,7 @@ function Editor({
 
 function PropertiesOf({ dn, ...rest }: PropertiesProps) {
   const classes = useSchema();
-  const loaded = useApi(
-    'GET /v1/objects{dn}',
-    { path: { dn }, query: { effective: true } },
-    { on: [live.revision.value] },
-  );
+  const loaded = useObject(dn);
   const gone = loaded.error?.status === 404;
   const object = (gone ? undefined : loaded.data) ?? draftBase(dn);
   const schema = classes.data?.[String(object?.object.class)];

@@ -2,7 +2,7 @@
 // The classes and their property pages, as x400d describes them.
 import { call } from '../../api';
 import { recoveries } from '../../live';
-import { useLoad, type Resource } from '../../resource';
+import { useApi, useLoad, type Resource } from '../../resource';
 
 export type Schema = Record<string, Api.ClassSchema>;
 
@@ -34,6 +34,9 @@ export function useSchema(): Resource<Schema> {
   const resource = useLoad('schema', loadSchema);
   return { ...resource, data: resource.data ?? known?.schema };
 }
+
+export const useSites = (): Api.DirectoryNode[] =>
+  useApi('GET /v1/directory', { query: { class: 'site', limit: 1000 } }).data?.items ?? [];
 
 /** Nobody types a hash or a key: they are set on the pages Accounts and People. */
 export function attributesOf(schema: Api.ClassSchema): Attribute[] {

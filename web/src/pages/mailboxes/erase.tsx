@@ -1,26 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog that erases a former user's data. It first previews what is erased and what is kept.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { count, nameOf, plural } from '../../format';
-import { Button, Dialog, Field, toast } from '../../ui';
+import { asApiError, call } from '../../api';
+import { timeText } from '../../clock';
+import { count, nameOf, plural, type Query } from '../../format';
+import { Button, Dialog, Notice, SelectField, TextField, toast } from '../../ui';
 import { mailboxChanges } from './draft';
 
 const figures = ({ entries, archived, tracked }: Api.Erasure) =>
   `${plural(entries, 'entry', 'entries')} in the mailbox, ${count(archived)} in the archive, and the user’s name in ${plural(tracked, 'tracking record')}`;
 
+const erase = (name: string, query: Query) =>
+  call('POST /v1/people/erase', { query, body: { name } });
+
+/** Previews the erasure of each person who has had the name, starting with the latest. */
+async function formerUsers(name: string): Promise<Api.Erasure[]> {
+  const found: Api.Erasure[] = [];
+  for (let { revision } = await call('GET /v1/status'); revision; revision--) {
+    const plan = await erase(name, { revision, 'dry-run': true }).catch((error: unknown) => {
+      if (!found.length || asApiError(error).status !== 404) throw error;
+    });
+    if (!plan) break;
+    found.push(plan);
+    revision = plan.revision;
+  }
+  return found;
+}
+
 /** If `orphans` is set, erases the former owner of that mail, not another user of the same name. */
 export function EraseDialog({ orphans, onClose }: { orphans?: Api.Remains; onClose: () => void }) {
   const [name, setName] = useState(orphans ? nameOf(orphans.mailbox) : '');
-  const [plan, setPlan] = useState<Api.Erasure>();
+  const [plans, setPlans] = useState<Api.Erasure[]>([]);
+  const [chosen, setChosen] = useState('0');
+  const plan = plans[Number(chosen)];
+  async function preview() {
+    if (!orphans) return setPlans(await formerUsers(name.trim()));
+    setPlans([
+      await erase(orphans.mailbox, { revision: orphans.revision || undefined, 'dry-run': true }),
+    ]);
+  }
   async function run() {
-    const query = plan
-      ? { revision: plan.revision }
-      : { revision: orphans?.revision || undefined, 'dry-run': true };
-    const body = { name: orphans?.mailbox ?? name.trim() };
-    const answer = await call('POST /v1/people/erase', { query, body });
-    setPlan(answer);
-    if (!plan) return;
+    if (!plan) return preview();
+    const answer = await erase(plan.mailbox, { revision: plan.revision });
     toast(`Erased: ${figures(answer)}.`);
     mailboxChanges.value++;
     onClose();
@@ -35,18 +56,26 @@ export function EraseDialog({ orphans, onClose }: { orphans?: Api.Remains; onClo
           : { label: 'Preview', run, disabled: !name.trim() && 'Enter a mailbox name' }
       }
     >
-      <Field label="Name of the removed mailbox">
-        {(control) => (
-          <input
-            {...control}
-            value={name}
-            disabled={Boolean(plan ?? orphans)}
-            onInput={(event) => setName(event.currentTarget.value)}
-          />
-        )}
-      </Field>
+      <TextField
+        label="Name of the removed mailbox"
+        value={name}
+        disabled={Boolean(plan ?? orphans)}
+        onChange={setName}
+      />
       {plan && (
         <>
+          <SelectField
+            label="Former user"
+            value={chosen}
+            onChange={setChosen}
+            options={plans.map((one, i) => [
+              String(i),
+              `Removed ${timeText(one['removed-ms'], 'minute')}, in revision #${one.revision}`,
+            ])}
+          />
+          {plan['has-namesake'] && (
+            <Notice tone="warn">The existing mailbox of the same name keeps its data.</Notice>
+          )}
           <p>This erases {figures(plan)}. The following data is kept:</p>
           <ul>
             {plan.stays.map((text) => (

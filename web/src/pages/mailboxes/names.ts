@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Mailboxes by their short names.
 import { ApiError, call } from '../../api';
+import { encodeSegment } from '../../format';
 
-export const mailboxHref = (name: string): string => `/mailboxes/${encodeURIComponent(name)}`;
+export const mailboxHref = (name: string): string => `/mailboxes/${encodeSegment(name)}`;
 
 /** More than one if several sites use the name. */
 export async function findMailboxes(name: string, signal?: AbortSignal): Promise<Api.Dn[]> {

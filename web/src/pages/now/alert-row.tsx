@@ -130,7 +130,12 @@ export function AlertRow({ alert, show, gone }: AlertRowProps) {
         {isOpen && <Offers alert={alert} show={show} />}
       </td>
       <td>
-        <Time ms={alert['solved-ms'] ?? alert['since-ms']} precision="minute" />{' '}
+        <Time ms={alert['since-ms']} precision="minute" />{' '}
+        {alert['solved-ms'] && (
+          <span class="dim">
+            until <Time ms={alert['solved-ms']} precision="minute" />
+          </span>
+        )}
         {isOpen && (
           <span class="dim alert-age">
             (<Age ms={alert['since-ms']} />)

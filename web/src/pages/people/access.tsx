@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The user agents of one mailbox: what they may do, their password, and which of them are bound.
 import { useState } from 'preact/hooks';
-import { call, type ApiError } from '../../api';
+import { useNewPassword } from '../../frame/new-password';
 import { shellCommand } from '../../text';
-import { Button, Dialog, Section, SelectField, Text, TextField } from '../../ui';
-import { Review } from '../changes/review';
-import { fieldErrors } from '../directory/draft';
+import { Button, Section, SelectField, Text } from '../../ui';
+import { changeOf } from '../changes/change';
+import { ChangeDialog } from '../changes/edit';
 import { BoundUsers } from './bound-users';
 import { WhereUsersCall } from './users-stack';
 
@@ -19,34 +19,7 @@ const ACCESS: [Api.Access, string][] = [
 
 interface Props {
   person: Api.Person;
-  onClose: () => void;
-}
-
-function ReviewAccess({
-  person: { dn },
-  body: { password, access },
-  ...rest
-}: Props & {
-  title: string;
-  body: Required<Api.MailboxPassword>;
-  onRefused: (error: ApiError) => void;
-}) {
-  const path = { dn };
-  return (
-    <Review
-      command={shellCommand(
-        password
-          ? ['x400ctl', 'user', 'password', dn, '--access', access]
-          : ['x400ctl', 'set', dn, `access=${access}`],
-      )}
-      change={(query) =>
-        password
-          ? call('POST /v1/people{dn}/password', { path, query, body: { password, access } })
-          : call('PATCH /v1/objects{dn}', { path, query, body: { access } })
-      }
-      {...rest}
-    />
-  );
+  base: Api.DirectoryObject;
 }
 
 /** Applications use the mail API, so they are not affected by the access of user agents. */
@@ -61,48 +34,47 @@ function WorkingTokens({ person }: Pick<Props, 'person'>) {
   );
 }
 
-function AccessDialog({ person, onClose }: Props) {
+function AccessDialog({ person, base, onClose }: Props & { onClose: () => void }) {
+  const { dn, 'has-password': hasPassword } = person;
+  const [shown] = useState(person.access ?? 'none');
   const [access, setAccess] = useState(person.access ?? 'both');
-  const [password, setPassword] = useState('');
-  const [again, setAgain] = useState('');
-  const [error, setError] = useState<string>();
-  const [reviewing, setReviewing] = useState(false);
-  const title = `Access to “${person.name}”`;
-  function onRefused(refusal: ApiError) {
-    const found = fieldErrors(refusal, person.dn)?.password;
-    setError(found);
-    if (found) setReviewing(false);
-  }
-  if (reviewing)
-    return <ReviewAccess {...{ person, title, onClose, onRefused }} body={{ password, access }} />;
-  const disabled =
-    (!password && !person['has-password'] && access !== 'none' && 'Enter a password') ||
-    (password !== again && 'The passwords do not match');
-  const hint = person['has-password']
-    ? 'Leave empty to keep the current password. Changing it disconnects all connected clients.'
-    : '6 to 62 characters, without accents';
-  const secret = { type: 'password', autocomplete: 'new-password' } as const;
+  const { password, mistakes, fields } = useNewPassword(
+    hasPassword
+      ? 'Leave empty to keep the current password. Changing it disconnects all connected clients.'
+      : '6 to 62 characters, without accents',
+  );
+  const withPassword = (body: Api.Attributes) =>
+    body['password-hash']
+      ? changeOf('POST /v1/people{dn}/password', {
+          path: { dn },
+          // Without a value, x400d switches the access on with the first password.
+          body: {
+            password,
+            access: (body.access ??
+              (hasPassword ? undefined : (person.access ?? 'none'))) as Api.Access,
+          },
+        })
+      : undefined;
   return (
-    <Dialog
-      title={title}
-      onClose={onClose}
-      submit={{
-        label: 'Review and save',
-        need: 'configure',
-        disabled,
-        run: () => setReviewing(true),
-      }}
+    <ChangeDialog
+      title={`Access to “${person.name}”`}
+      fields={['password']}
+      disabled={!password && !hasPassword && access !== 'none' && 'Enter a password'}
+      values={{ ...(password && { 'password-hash': 'new' }), ...(access !== shown && { access }) }}
+      change={withPassword}
+      command={
+        password ? shellCommand(['x400ctl', 'user', 'password', dn, '--access', access]) : undefined
+      }
+      {...{ base, mistakes, onClose }}
     >
-      <TextField
-        label="New password"
-        {...{ ...secret, hint, error }}
-        value={password}
-        onChange={setPassword}
-      />
-      <TextField label="Confirm password" {...secret} value={again} onChange={setAgain} />
-      <SelectField label="Access" value={access} options={ACCESS} onChange={setAccess} />
-      {access === 'none' && <WorkingTokens person={person} />}
-    </Dialog>
+      {(errors) => (
+        <>
+          {fields(errors)}
+          <SelectField label="Access" value={access} options={ACCESS} onChange={setAccess} />
+          {access === 'none' && <WorkingTokens person={person} />}
+        </>
+      )}
+    </ChangeDialog>
   );
 }
 
@@ -113,7 +85,7 @@ function sentence({ access, enabled, 'has-password': hasPassword }: Api.Person):
   return hasPassword ? allowed : `${allowed} However, no password is set.`;
 }
 
-export function Access({ person }: { person: Api.Person }) {
+export function Access({ person, base }: Props) {
   const [open, setOpen] = useState(false);
   const actions = (
     <Button need="configure" onClick={() => setOpen(true)}>
@@ -130,7 +102,7 @@ export function Access({ person }: { person: Api.Person }) {
         </>
       )}
       <WorkingTokens person={person} />
-      {open && <AccessDialog person={person} onClose={() => setOpen(false)} />}
+      {open && <AccessDialog {...{ person, base }} onClose={() => setOpen(false)} />}
     </Section>
   );
 }

@@ -2,42 +2,29 @@
 // The absence of a mailbox's owner: says who gets the mail until when, and sets or ends that.
 import { useState } from 'preact/hooks';
 import { partyOf } from '../../address';
-import { call, type ApiError } from '../../api';
-import { Button, Checkbox, Dialog, Field, Section, Text, TextField } from '../../ui';
-import { Review } from '../changes/review';
-import { fieldErrors } from '../directory/draft';
-import { useSchema } from '../directory/schema';
-import { setCommand } from '../directory/values';
-import { RecipientInput, written } from '../directory/widgets/recipient';
+import { Button, Checkbox, Section, Text, TextField } from '../../ui';
+import { ChangeDialog, ReviewEdit } from '../changes/edit';
+import { ownValues } from '../directory/values';
+import { RecipientField } from '../directory/widgets/recipient';
 import { periodOf, PersonLink } from './words';
 
 interface Props {
   person: Api.Person;
-  onClose: () => void;
+  base: Api.DirectoryObject;
 }
 
-const OCCASIONS: Api.Deputy['when'] = ['away', 'full', 'disabled'];
-
-function ReviewAway({
-  person,
-  body,
-  ...rest
-}: Props & { title: string; body: Api.Attributes; onRefused?: (error: ApiError) => void }) {
-  const schema = useSchema().data?.mailbox;
-  return (
-    <Review
-      command={schema ? setCommand(person.dn, body, schema) : ''}
-      change={(query) => call('PATCH /v1/objects{dn}', { path: { dn: person.dn }, query, body })}
-      {...rest}
-    />
-  );
-}
-
-/** A deputy who was there only for a full or disabled mailbox stays one for that. */
-function ending({ deputy }: Api.Person): Api.Attributes {
-  const others = deputy?.when.filter((occasion) => occasion !== 'away') ?? [];
-  const stays = others.length > 0 && others.length < OCCASIONS.length - 1;
-  const cleared = { 'away-from': null, 'away-until': null, 'deliver-to-both': null };
+/**
+ * An absence is set with away-deputy, so the deputy for other occasions is untouched. But x400ctl can
+ * set an absence with `deputy`, which would then apply for good once the dates are gone.
+ */
+function ending(base: Api.DirectoryObject): Api.Attributes {
+  const own = ownValues(base);
+  const absence = ['away-deputy', 'away-from', 'away-until', 'deliver-to-both'];
+  const cleared = Object.fromEntries(absence.map((name) => [name, null]));
+  const when = (own['deputy-when'] ?? ['away', 'full', 'disabled']) as string[];
+  if (!own.deputy || !when.includes('away')) return cleared;
+  const others = when.filter((occasion) => occasion !== 'away');
+  const stays = others.length > 0 && (own['deputy-when'] ?? own['away-deputy']);
   return stays
     ? { ...cleared, 'deputy-when': others }
     : { ...cleared, deputy: null, 'deputy-when': null };
@@ -46,76 +33,63 @@ function ending({ deputy }: Api.Person): Api.Attributes {
 /** A day is picked from a calendar. A time of the day, which the attributes allow too, is text. */
 const inputFor = (saved = '') => (/^(\d{4}-\d\d-\d\d)?$/.test(saved) ? 'date' : 'text');
 
-function AwayDialog({ person, onClose }: Props) {
-  const { dn, deputy: saved } = person;
-  const period = person.away === 'no' ? undefined : saved;
-  const [deputy, setDeputy] = useState(saved?.dn ? written(saved.dn, dn) : (saved?.name ?? ''));
-  const [from, setFrom] = useState(period?.['away-from'] ?? '');
-  const [until, setUntil] = useState(period?.['away-until'] ?? '');
-  const [both, setBoth] = useState(saved?.['deliver-to-both'] ?? false);
-  const [errors, setErrors] = useState<Record<string, string>>({});
-  const [reviewing, setReviewing] = useState(false);
-  const title = `Set absence for “${person.name}”`;
-  const body: Api.Attributes = {
-    deputy: deputy.trim(),
+function AwayDialog({ person, onClose, ...props }: Props & { onClose: () => void }) {
+  const [{ base, isAway }] = useState({ ...props, isAway: person.away !== 'no' });
+  const own = ownValues(base) as Record<string, string | undefined>;
+  const period = isAway ? own : {};
+  const shown = own['away-deputy'] ?? own.deputy ?? '';
+  const [deputy, setDeputy] = useState(shown);
+  const [from, setFrom] = useState(period['away-from'] ?? '');
+  const [until, setUntil] = useState(period['away-until'] ?? '');
+  const [both, setBoth] = useState(Boolean(own['deliver-to-both']));
+  const values: Api.Attributes = {
+    ...((!isAway || deputy.trim() !== shown) && { 'away-deputy': deputy.trim() }),
     'away-from': from || null,
     'away-until': until || null,
-    'deliver-to-both': both || null,
-    ...(saved && !saved.when.includes('away') && { 'deputy-when': ['away', ...saved.when] }),
+    ...(both !== Boolean(own['deliver-to-both']) && { 'deliver-to-both': both || null }),
   };
-  function refused(error: ApiError) {
-    const found = fieldErrors(error, dn);
-    if (!found) return;
-    setErrors(found);
-    setReviewing(false);
-  }
-  if (reviewing) return <ReviewAway {...{ person, body, title, onClose }} onRefused={refused} />;
-  const disabled = !deputy.trim() && 'Enter a forwarding recipient';
   return (
-    <Dialog
-      title={title}
-      onClose={onClose}
-      submit={{
-        label: 'Review and save',
-        need: 'configure',
-        disabled,
-        run: () => setReviewing(true),
-      }}
+    <ChangeDialog
+      title={`Set absence for “${person.name}”`}
+      fields={['away-deputy', 'away-from', 'away-until']}
+      disabled={!deputy.trim() && 'Enter a forwarding recipient'}
+      {...{ base, values, onClose }}
     >
-      <Field label="Forward to" error={errors.deputy}>
-        {(control) => (
-          <RecipientInput
-            {...{ dn, control }}
+      {(errors) => (
+        <>
+          <RecipientField
             label="Forward to"
+            dn={base.dn}
             text={deputy}
+            error={errors['away-deputy']}
             onChange={setDeputy}
           />
-        )}
-      </Field>
-      <div class="people-period">
-        <TextField
-          label="First day"
-          hint="Leave empty to start now"
-          type={inputFor(period?.['away-from'])}
-          value={from}
-          error={errors['away-from']}
-          onChange={setFrom}
-        />
-        <TextField
-          label="Last day"
-          hint="Leave empty for no end date"
-          type={inputFor(period?.['away-until'])}
-          value={until}
-          error={errors['away-until']}
-          onChange={setUntil}
-        />
-      </div>
-      <Checkbox
-        label="Keep a copy of forwarded mail in this mailbox"
-        value={both}
-        onChange={setBoth}
-      />
-    </Dialog>
+          <div class="people-period">
+            <TextField
+              label="First day"
+              hint="Leave empty to start now"
+              type={inputFor(period['away-from'])}
+              value={from}
+              error={errors['away-from']}
+              onChange={setFrom}
+            />
+            <TextField
+              label="Last day"
+              hint="Leave empty for no end date"
+              type={inputFor(period['away-until'])}
+              value={until}
+              error={errors['away-until']}
+              onChange={setUntil}
+            />
+          </div>
+          <Checkbox
+            label="Keep a copy of forwarded mail in this mailbox"
+            value={both}
+            onChange={setBoth}
+          />
+        </>
+      )}
+    </ChangeDialog>
   );
 }
 
@@ -141,7 +115,13 @@ function Sentence({ person }: { person: Api.Person }) {
   );
 }
 
-export function Away({ person }: { person: Api.Person }) {
+function EndDialog({ person, onClose, ...props }: Props & { onClose: () => void }) {
+  const [base] = useState(props.base);
+  const title = `End absence for “${person.name}”`;
+  return <ReviewEdit {...{ title, base, onClose }} values={ending(base)} />;
+}
+
+export function Away({ person, base }: Props) {
   const [dialog, setDialog] = useState<'set' | 'end'>();
   const onClose = () => setDialog(undefined);
   const isAway = person.away !== 'no';
@@ -160,14 +140,8 @@ export function Away({ person }: { person: Api.Person }) {
   return (
     <Section title="Away" actions={actions}>
       <Sentence person={person} />
-      {dialog === 'set' && <AwayDialog {...{ person, onClose }} />}
-      {dialog === 'end' && (
-        <ReviewAway
-          {...{ person, onClose }}
-          title={`End absence for “${person.name}”`}
-          body={ending(person)}
-        />
-      )}
+      {dialog === 'set' && <AwayDialog {...{ person, base, onClose }} />}
+      {dialog === 'end' && <EndDialog {...{ person, base, onClose }} />}
     </Section>
   );
 }

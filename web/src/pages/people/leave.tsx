@@ -3,13 +3,14 @@
 // list and other object from which x400d will take the person.
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
-import { nameOf, plural, type Query } from '../../format';
+import { nameOf, plural } from '../../format';
 import { useApi, useSettled } from '../../resource';
 import { may } from '../../session';
 import { shellCommand } from '../../text';
-import { attempt, Field, SelectField } from '../../ui';
-import { ifMatch, Review } from '../changes/review';
-import { RecipientInput } from '../directory/widgets/recipient';
+import { attempt, SelectField } from '../../ui';
+import { changeOf, readObject } from '../changes/change';
+import { Review } from '../changes/review';
+import { RecipientField } from '../directory/widgets/recipient';
 import { loadMailbox } from '../mailboxes/names';
 import { deleteOrphans } from '../mailboxes/orphans';
 import './people.css';
@@ -47,23 +48,21 @@ function commandOf(dn: Api.Dn, { fate, target, forward }: Choices): string {
   ]);
 }
 
-async function leave(dn: Api.Dn, { fate, target, forward }: Choices, query: Query, seen?: number) {
+async function leave(dn: Api.Dn, { fate, target, forward }: Choices) {
   const body: Api.Leaving = {
     ...(fate === 'give' && target && { 'give-mail-to': (await loadMailbox(target)).mailbox }),
     ...(forward && { 'forward-to': forward }),
   };
-  const result = await call('POST /v1/people{dn}/leave', {
-    path: { dn },
-    query,
-    body,
-    headers: ifMatch(seen),
-  });
-  if (fate !== 'delete') return result;
-  if (!query['dry-run']) void attempt(() => deleteMail(dn, result.revision));
-  // Drop x400d's warning about the entries left in the mailbox, because we delete them.
-  const obsolete = result['left-behind'] ?? [];
-  return { ...result, warnings: result.warnings.filter((text) => !obsolete.includes(text)) };
+  const version = (await readObject(dn)).revision;
+  return changeOf('POST /v1/people{dn}/leave', { path: { dn }, body, version });
 }
+
+const IRREVERSIBLE = {
+  keep: undefined,
+  give: 'The mail stays in the target mailbox, even if you revert this change.',
+  delete:
+    'All mail in this mailbox will be deleted permanently. Reverting this change does not restore it.',
+};
 
 interface FormProps {
   person: Api.Person;
@@ -88,40 +87,34 @@ function MailForm({ person: { dn, entries = 0 }, choices, onChange }: FormProps)
         />
       )}
       {choices.fate === 'give' && (
-        <Field label="Target mailbox">
-          {(control) => (
-            <RecipientInput
-              label="Target mailbox"
-              kinds={['mailbox']}
-              control={control}
-              {...input('target')}
-            />
-          )}
-        </Field>
+        <RecipientField label="Target mailbox" kinds={['mailbox']} {...input('target')} />
       )}
-      <Field label="Send future mail to" hint="Leave empty to bounce future mail">
-        {(control) => (
-          <RecipientInput label="Send future mail to" control={control} {...input('forward')} />
-        )}
-      </Field>
+      <RecipientField
+        label="Send future mail to"
+        hint="Leave empty to bounce future mail"
+        {...input('forward')}
+      />
     </div>
   );
 }
 
-export function LeaveDialog({
-  dn,
-  ...handlers
-}: {
+export interface RemovalProps {
   dn: Api.Dn;
   onApplied?: () => void;
   onClose: () => void;
-}) {
+}
+
+export function LeaveDialog({ dn, onApplied, onClose }: RemovalProps) {
   const person = useApi('GET /v1/people{dn}', { path: { dn } }).data;
   const [typed, setTyped] = useState<Choices>({ fate: 'keep', target: '', forward: '' });
   const [target, forward] = [useSettled(typed.target.trim()), useSettled(typed.forward.trim())];
   const choices = { fate: typed.fate, target, forward };
   const isTyping = target !== typed.target.trim() || forward !== typed.forward.trim();
   const isMailbox = /\/cn=Recipients\//i.test(dn);
+  function applied({ revision }: Api.ChangeResult) {
+    if (typed.fate === 'delete') void attempt(() => deleteMail(dn, revision));
+    onApplied?.();
+  }
   return (
     <Review
       danger
@@ -133,8 +126,10 @@ export function LeaveDialog({
         (isTyping && 'Please wait') ||
         (typed.fate === 'give' && !target && 'Enter a target mailbox')
       }
-      change={(query, seen) => leave(dn, choices, query, seen)}
-      {...handlers}
+      irreversible={IRREVERSIBLE[typed.fate]}
+      change={() => leave(dn, choices)}
+      onApplied={applied}
+      onClose={onClose}
     >
       {person && isMailbox && <MailForm person={person} choices={typed} onChange={setTyped} />}
     </Review>

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lists that reach a person, and adding one member to a list or removing one. x400d edits the
-// members that the list has at that moment, so two people who do so at once both succeed.
+// members that the list has at that moment, so a colleague's change to the list is kept.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
+import { shortAddress } from '../../address';
 import { count, nameOf } from '../../format';
 import { shellCommand } from '../../text';
 import { Button, Section } from '../../ui';
+import { changeOf } from '../changes/change';
 import { Review } from '../changes/review';
 import { RecipientInput, written } from '../directory/widgets/recipient';
+import { Members } from '../route/members';
 import { PersonLink } from './words';
 
 interface Edit {
@@ -19,7 +21,7 @@ interface Edit {
   member: string;
 }
 
-function ReviewEdit({
+function ReviewMember({
   verb,
   list,
   member,
@@ -29,21 +31,18 @@ function ReviewEdit({
   const site = member.split('/', 3).join('/');
   const dn = list.startsWith('/') ? list : `${site}/cn=Distribution Lists/cn=${list}`;
   const item = isDn ? written(member, dn) : member;
-  const who = `“${isDn ? nameOf(member) : member}”`;
+  const who = `“${isDn ? nameOf(member) : shortAddress(member)}”`;
   return (
     <Review
       title={
         verb === 'add' ? `Add ${who} to “${nameOf(dn)}”` : `Remove ${who} from “${nameOf(dn)}”`
       }
-      nothing={`${who} is already a member`}
+      nothing={`${who} is ${verb === 'add' ? 'already' : 'not'} a member`}
       command={shellCommand(['x400ctl', 'member', verb, dn, item])}
-      change={(query) =>
-        call('PATCH /v1/objects{dn}', {
-          path: { dn },
-          query,
-          body: { [verb === 'add' ? 'members+' : 'members-']: [item] },
-        })
-      }
+      change={changeOf('PATCH /v1/objects{dn}', {
+        path: { dn },
+        body: { [verb === 'add' ? 'members+' : 'members-']: [item] },
+      })}
       {...handlers}
     />
   );
@@ -74,7 +73,7 @@ function Adder({ edit, children, ...input }: AdderProps) {
         </Button>
       </form>
       {reviewing && (
-        <ReviewEdit
+        <ReviewMember
           {...edit(text.trim())}
           onApplied={() => setText('')}
           onClose={() => setReviewing(false)}
@@ -84,14 +83,38 @@ function Adder({ edit, children, ...input }: AdderProps) {
   );
 }
 
-export const AddMember = ({ list }: { list: Api.Dn }) => (
-  <Adder dn={list} label="New member" edit={(member) => ({ verb: 'add', list, member })}>
-    Add member
-  </Adder>
+function Remover({ label, ...edit }: Omit<Edit, 'verb'> & { label: string }) {
+  const [asked, setAsked] = useState(false);
+  return (
+    <>
+      <Button small kind="quiet" need="configure" aria-label={label} onClick={() => setAsked(true)}>
+        Remove
+      </Button>
+      {asked && <ReviewMember verb="remove" {...edit} onClose={() => setAsked(false)} />}
+    </>
+  );
+}
+
+export const ListMembers = ({ list }: { list: Api.Dn }) => (
+  <>
+    <Members
+      list={list}
+      action={({ address }) => (
+        <Remover
+          key={address}
+          list={list}
+          member={address}
+          label={`Remove ${shortAddress(address)}`}
+        />
+      )}
+    />
+    <Adder dn={list} label="New member" edit={(member) => ({ verb: 'add', list, member })}>
+      Add member
+    </Adder>
+  </>
 );
 
 export function MemberOf({ person: { dn, 'member-of': lists } }: { person: Api.Person }) {
-  const [leaving, setLeaving] = useState<Api.Dn>();
   const more = lists.count - lists.items.length;
   return (
     <Section title="Member of">
@@ -107,15 +130,7 @@ export function MemberOf({ person: { dn, 'member-of': lists } }: { person: Api.P
                   through <PersonLink dn={through} />
                 </span>
               ) : (
-                <Button
-                  small
-                  kind="quiet"
-                  need="configure"
-                  aria-label={`Remove from ${nameOf(list)}`}
-                  onClick={() => setLeaving(list)}
-                >
-                  Remove
-                </Button>
+                <Remover list={list} member={dn} label={`Remove from ${nameOf(list)}`} />
               )}
             </li>
           ))}
@@ -130,14 +145,6 @@ export function MemberOf({ person: { dn, 'member-of': lists } }: { person: Api.P
       >
         Add to list
       </Adder>
-      {leaving && (
-        <ReviewEdit
-          verb="remove"
-          list={leaving}
-          member={dn}
-          onClose={() => setLeaving(undefined)}
-        />
-      )}
     </Section>
   );
 }

@@ -7,15 +7,15 @@ import { live } from '../../live';
 import { useApi } from '../../resource';
 import { navigate, param } from '../../router';
 import { Button, Facts, Loaded, quoteValue, Section, Text } from '../../ui';
+import { useObject } from '../changes/change';
 import { objectHref } from '../directory/names';
 import { RenameDialog } from '../directory/rename';
 import { mailboxHref } from '../mailboxes/names';
-import { Members } from '../route/members';
 import { Access } from './access';
 import { AliasDialog } from './alias';
 import { Away } from './away';
 import { LeaveDialog } from './leave';
-import { AddMember, MemberOf } from './memberships';
+import { ListMembers, MemberOf } from './memberships';
 import { personHref, PersonLink } from './words';
 
 const listHref = () => withQuery('/people', { q: param('q'), sort: param('sort') });
@@ -87,6 +87,8 @@ function NamedBy({
 function Panel({ person }: { person: Api.Person }) {
   const [dialog, setDialog] = useState<'alias' | 'rename' | 'leave'>();
   const { dn, kind } = person;
+  const loaded = useObject(dn).data;
+  const mailbox = kind === 'mailbox' && loaded?.dn === dn && loaded;
   const close = () => setDialog(undefined);
   return (
     <>
@@ -116,15 +118,10 @@ function Panel({ person }: { person: Api.Person }) {
         </div>
       </div>
       <About person={person} />
-      {kind === 'list' && (
-        <>
-          <Members list={dn} />
-          <AddMember list={dn} />
-        </>
-      )}
+      {kind === 'list' && <ListMembers list={dn} />}
       <MemberOf person={person} />
-      {kind === 'mailbox' && <Away person={person} />}
-      {kind === 'mailbox' && <Access person={person} />}
+      {mailbox && <Away person={person} base={mailbox} />}
+      {mailbox && <Access person={person} base={mailbox} />}
       <NamedBy person={person} />
       {dialog === 'alias' && <AliasDialog person={person} onClose={close} />}
       {dialog === 'rename' && (

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // People from a spreadsheet and to one. x400d reads and writes the sheet; the page only passes it on.
-import { useRef, useState } from 'preact/hooks';
-import { call, send } from '../../api';
-import { useLoad } from '../../resource';
+import { useState } from 'preact/hooks';
+import { send } from '../../api';
 import { shellCommand } from '../../text';
-import { attempt, Button, Dialog, download, Field, HelpLink, Menu, SelectField } from '../../ui';
-import { ifMatch, Review } from '../changes/review';
+import { Button, Dialog, download, HelpLink, Menu, SelectField, TextArea } from '../../ui';
+import { changeOf } from '../changes/change';
+import { FileButton } from '../changes/file-button';
+import { Review } from '../changes/review';
+import { useSites } from '../directory/schema';
 import './sheets.css';
 
-const LARGEST_MIB = 64;
 /** The review counts all changes, and shows so many. */
 const REVIEWED = 200;
 const EXAMPLE = 'name\tmember of\tclass\nSales\t\tlist\nBen Jones\tSales';
@@ -22,16 +23,10 @@ const ENCODINGS = [
   ['windows-1257', 'Baltic (Windows-1257)'],
 ] as const;
 
-/** Read once, so that what is imported is what was shown, even if the file is edited meanwhile. */
 interface Sheet {
   /** Absent: the cells were pasted. */
   name?: string;
   raw: ArrayBuffer | string;
-}
-
-function useSites(): Api.DirectoryNode[] {
-  const sites = useLoad('sites', () => call('GET /v1/directory', { query: { class: 'site' } }));
-  return sites.data?.items ?? [];
 }
 
 /** Encoding and site are chosen here, where their effect is seen. */
@@ -45,7 +40,6 @@ function ImportReview(props: { sheet: Sheet; back: () => void; done: () => void 
       title={`Import ${name ?? 'the pasted cells'}`}
       label="Import"
       cancel="Back"
-      question={`${site} ${encoding}`}
       nothing="The directory already matches the imported data"
       command={shellCommand([
         ...['x400ctl', 'import'],
@@ -55,13 +49,11 @@ function ImportReview(props: { sheet: Sheet; back: () => void; done: () => void 
       ])}
       onClose={props.back}
       onApplied={props.done}
-      change={(query, seen) =>
-        call('POST /v1/sheet', {
-          query: { ...query, site, encoding, file: name, limit: REVIEWED },
-          raw,
-          headers: { 'Content-Type': 'text/csv', ...ifMatch(seen) },
-        })
-      }
+      change={changeOf('POST /v1/sheet', {
+        query: { site, encoding, file: name, limit: REVIEWED },
+        raw,
+        headers: { 'Content-Type': 'text/csv' },
+      })}
     >
       {name && (
         <SelectField
@@ -88,26 +80,13 @@ function ImportReview(props: { sheet: Sheet; back: () => void; done: () => void 
 function ImportDialog({ onClose }: { onClose: () => void }) {
   const [cells, setCells] = useState('');
   const [sheet, setSheet] = useState<Sheet>();
-  const chooser = useRef<HTMLInputElement>(null);
-  const take = (file?: File) =>
-    attempt(async () => {
-      if (!file) return;
-      if (file.size > LARGEST_MIB * 2 ** 20)
-        throw new Error(`The CSV file exceeds the limit of ${LARGEST_MIB} MiB.`);
-      setSheet({ name: file.name, raw: await file.arrayBuffer() });
-    });
-  function onDrag(event: DragEvent) {
-    if (!event.dataTransfer?.types.includes('Files')) return;
-    event.preventDefault();
-    if (event.type === 'drop') void take(event.dataTransfer.files[0]);
-  }
   if (sheet) return <ImportReview sheet={sheet} done={onClose} back={() => setSheet(undefined)} />;
   return (
     <Dialog
       wide
       title="Import people"
       onClose={onClose}
-      footer={<Button onClick={() => chooser.current?.click()}>Choose a file…</Button>}
+      footer={<FileButton label="Choose a file…" onRead={setSheet} />}
       submit={{
         label: 'Review and save',
         kind: 'primary',
@@ -121,31 +100,16 @@ function ImportDialog({ onClose }: { onClose: () => void }) {
         can review the changes before they are applied.{' '}
         <HelpLink page="x400-sheet.5" entry="class" />
       </p>
-      <Field
+      <TextArea
         label="Cells"
         hint="The first row contains the column headings, such as name, given name, surname, address, e-mail, member of. Each new list requires its own row, with “list” in the class column."
-      >
-        {(control) => (
-          <textarea
-            {...control}
-            class="people-cells"
-            rows={10}
-            wrap="off"
-            autofocus
-            spellcheck={false}
-            placeholder={EXAMPLE}
-            value={cells}
-            onInput={(event) => setCells(event.currentTarget.value)}
-            onDragOver={onDrag}
-            onDrop={onDrag}
-          />
-        )}
-      </Field>
-      <input
-        ref={chooser}
-        type="file"
-        hidden
-        onChange={(event) => take(event.currentTarget.files?.[0])}
+        class="people-cells"
+        rows={10}
+        wrap="off"
+        autofocus
+        placeholder={EXAMPLE}
+        value={cells}
+        onChange={setCells}
       />
     </Dialog>
   );

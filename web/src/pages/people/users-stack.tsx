@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says where user agents call, and adds a stack for them if there is none.
 import { useState } from 'preact/hooks';
-import { call, type ApiError } from '../../api';
 import { live } from '../../live';
 import { shellCommand } from '../../text';
-import { Button, Dialog, Notice, TextField } from '../../ui';
-import { Review } from '../changes/review';
-import { fieldErrors } from '../directory/draft';
+import { Button, Notice, TextField } from '../../ui';
+import { changeOf } from '../changes/change';
+import { ChangeDialog } from '../changes/edit';
 import { objectHref } from '../directory/names';
-
-const TITLE = 'New stack for user agents';
 
 /** Each is an attribute of the stack, and an option of x400ctl user listen. */
 const FIELDS: [name: string, label: string, hint?: string][] = [
@@ -24,56 +21,34 @@ const FIELDS: [name: string, label: string, hint?: string][] = [
 
 function StackDialog({ server, onClose }: { server: Api.Dn; onClose: () => void }) {
   const [typed, setTyped] = useState<Record<string, string>>({ port: '3001' });
-  const [errors, setErrors] = useState<Record<string, string>>({});
-  const [reviewing, setReviewing] = useState(false);
   const given = Object.entries(typed).filter(([, value]) => value);
   const reach: Api.Attributes = typed.certificate
     ? { tls: 'required' }
     : { 'local-addresses': ['127.0.0.1'] };
   const attributes = { serves: 'users', ...reach, ...Object.fromEntries(given) };
   const body = { class: 'stack', name: `${server}/cn=Users`, attributes };
-  function refused(error: ApiError) {
-    const found = fieldErrors(error, body.name);
-    setErrors(found ?? {});
-    if (found) setReviewing(false);
-  }
-  if (reviewing)
-    return (
-      <Review
-        title={TITLE}
-        command={shellCommand([
-          'x400ctl',
-          'user',
-          'listen',
-          ...given.flatMap(([k, v]) => [`--${k}`, v]),
-        ])}
-        change={(query) => call('POST /v1/objects', { query, body })}
-        onRefused={refused}
-        onClose={onClose}
-      />
-    );
-  const disabled = !typed.port && 'Enter a port';
+  const options = given.flatMap(([name, value]) => [`--${name}`, value]);
   return (
-    <Dialog
-      title={TITLE}
+    <ChangeDialog
+      title="New stack for user agents"
+      fields={FIELDS.map(([name]) => name)}
+      disabled={!typed.port && 'Enter a port'}
+      command={shellCommand(['x400ctl', 'user', 'listen', ...options])}
+      change={changeOf('POST /v1/objects', { body })}
       onClose={onClose}
-      submit={{
-        label: 'Review and save',
-        need: 'configure',
-        disabled,
-        run: () => setReviewing(true),
-      }}
     >
-      {FIELDS.map(([name, label, hint]) => (
-        <TextField
-          key={name}
-          {...{ label, hint }}
-          value={typed[name] ?? ''}
-          error={errors[name]}
-          onChange={(value) => setTyped({ ...typed, [name]: value })}
-        />
-      ))}
-    </Dialog>
+      {(errors) =>
+        FIELDS.map(([name, label, hint]) => (
+          <TextField
+            key={name}
+            {...{ label, hint }}
+            value={typed[name] ?? ''}
+            error={errors[name]}
+            onChange={(value) => setTyped({ ...typed, [name]: value })}
+          />
+        ))
+      }
+    </ChangeDialog>
   );
 }
 

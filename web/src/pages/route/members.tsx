@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whom a distribution list reaches.
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { shortAddress, withAddresses } from '../../address';
 import { count, nameOf } from '../../format';
@@ -27,7 +28,13 @@ const link = (dn?: Api.Dn) =>
     </a>
   );
 
-function Row({ member }: { member: Api.Reached }) {
+interface Props {
+  list: Api.Dn;
+  /** A control for each direct member. */
+  action?: (member: Api.Reached) => ComponentChildren;
+}
+
+function Row({ member, list, action }: Props & { member: Api.Reached }) {
   const [tone, word] = OUTCOMES[member.outcome];
   return (
     <tr>
@@ -35,7 +42,7 @@ function Row({ member }: { member: Api.Reached }) {
         <State tone={tone}>{word}</State>
       </td>
       <td>
-        <Text>{shortAddress(member.address)}</Text>
+        <Text>{shortAddress(member.address)}</Text> {member.list === list && action?.(member)}
       </td>
       <td>{link(member.list)}</td>
       <td>{link(member.to)}</td>
@@ -46,7 +53,7 @@ function Row({ member }: { member: Api.Reached }) {
   );
 }
 
-function Table({ items, totals }: Api.Expansion) {
+function Table({ items, totals, ...props }: Api.Expansion & Props) {
   return (
     <>
       <p class="dim">
@@ -65,13 +72,15 @@ function Table({ items, totals }: Api.Expansion) {
             <th>Reason</th>
           </tr>
         </thead>
-        <tbody>{items.map((member, i) => member.list && <Row key={i} member={member} />)}</tbody>
+        <tbody>
+          {items.map((member, i) => member.list && <Row key={i} member={member} {...props} />)}
+        </tbody>
       </table>
     </>
   );
 }
 
-export function Members({ list }: { list: Api.Dn }) {
+export function Members({ list, action }: Props) {
   const [failing, setFailing] = useState(false);
   const size = Number(param('kib')) * 1024;
   const sender = { originator: param('from'), source: param('source') };
@@ -82,7 +91,7 @@ export function Members({ list }: { list: Api.Dn }) {
   );
   return (
     <Section title="Members" actions={filter}>
-      <Loaded resource={expansion}>{(data) => <Table {...data} />}</Loaded>
+      <Loaded resource={expansion}>{(data) => <Table {...data} {...{ list, action }} />}</Loaded>
     </Section>
   );
 }

@@ -2,14 +2,14 @@
 // The mail rules, in the order in which they are tested. A rule is edited like any other object.
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
-import { count, nameOf } from '../../format';
+import { count, nameOf, withQuery } from '../../format';
 import { live } from '../../live';
 import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
 import { navigate } from '../../router';
-import { visible } from '../../text';
-import { Button, CopyAsCtl, Empty, Loaded, PageHead, State, Text } from '../../ui';
-import { ifMatch, Review } from '../changes/review';
+import { Button, CopyAsCtl, Empty, Loaded, PageHead, quoteValue, State, Text } from '../../ui';
+import { changeOf } from '../changes/change';
+import { Review } from '../changes/review';
 import { objectHref } from '../directory/names';
 import { NewObject } from '../directory/new-object';
 import { applyCommand } from '../directory/values';
@@ -18,17 +18,8 @@ import './rules.css';
 
 const POSITION_GAP = 10;
 
-/** The configuration file that moves a rule, and the revision on which the file is based. */
-interface Move {
-  name: string;
-  file: string;
-  revision?: number;
-}
-
 /** Swaps a rule with its predecessor. If any rules share a position, all are numbered again. */
-async function planMoveUp(rules: Api.Rule[], moved: Api.Rule): Promise<Move> {
-  const { revision } = await call('GET /v1/status');
-  const { objects } = await call('GET /v1/objects', { query: { class: 'rule' } });
+function moveUp(rules: Api.Rule[], moved: Api.Rule, objects: Record<Api.Dn, object>): string {
   const hasTies = new Set(rules.map(({ position }) => position)).size < rules.length;
   const order = rules.filter((rule) => rule !== moved);
   order.splice(rules.indexOf(moved) - 1, 0, moved);
@@ -37,20 +28,28 @@ async function planMoveUp(rules: Api.Rule[], moved: Api.Rule): Promise<Move> {
     const position = hasTies ? (index + 1) * POSITION_GAP : rules[index]?.position;
     if (position !== old) changed[rule] = { ...objects[rule], position };
   }
-  const file = `${JSON.stringify({ objects: changed }, null, 2)}\n`;
-  return { name: visible(nameOf(moved.rule)), file, revision };
+  return `${JSON.stringify({ objects: changed }, null, 2)}\n`;
 }
 
-function MoveDialog({ move, onClose }: { move: Move; onClose: () => void }) {
-  const headers = { 'Content-Type': 'application/yaml', ...ifMatch(move.revision) };
-  return (
-    <Review
-      title={`Move “${move.name}” up`}
-      command={applyCommand(move.file)}
-      change={(query) => call('POST /v1/apply', { query, raw: move.file, headers })}
-      onClose={onClose}
-    />
-  );
+/** The file is written from the present rules each time, so it changes only their positions. */
+function MoveDialog({ dn, onClose }: { dn: Api.Dn; onClose: () => void }) {
+  const [file, setFile] = useState('');
+  async function change() {
+    const { revision: version } = await call('GET /v1/status');
+    const rules = await call('GET /v1/rules');
+    const { objects } = await call('GET /v1/objects', { query: { class: 'rule' } });
+    const moved = rules.slice(1).find(({ rule }) => rule === dn);
+    if (!moved) throw new Error('The rule has been deleted, renamed or moved to the top.');
+    const raw = moveUp(rules, moved, objects);
+    setFile(raw);
+    return changeOf('POST /v1/apply', {
+      raw,
+      version,
+      headers: { 'Content-Type': 'application/yaml' },
+    });
+  }
+  const title = `Move “${nameOf(dn)}” up`;
+  return <Review {...{ title, change, onClose }} command={applyCommand(file)} />;
 }
 
 function Rule({ rule, onMoveUp }: { rule: Api.ListedRule; onMoveUp?: () => unknown }) {
@@ -68,7 +67,12 @@ function Rule({ rule, onMoveUp }: { rule: Api.ListedRule; onMoveUp?: () => unkno
           <Text>{rule.condition}</Text>
         </code>{' '}
         then <Text>{actionText(rule)}</Text>
-        {rule['include-distress'] && ', including distress messages'}
+        {rule['include-distress'] && ', including distress messages'}{' '}
+        {rule.action === 'hold' && (
+          <a href={withQuery('/queue', { q: `rule=${quoteValue(nameOf(rule.rule))}` })}>
+            Held mail
+          </a>
+        )}
       </div>
       <div class="rules-matches dim">
         {count(rule.matches)} {rule.matches === 1 ? 'match' : 'matches'}
@@ -81,7 +85,7 @@ function Rule({ rule, onMoveUp }: { rule: Api.ListedRule; onMoveUp?: () => unkno
 }
 
 function RuleList({ rules }: { rules: Api.ListedRule[] }) {
-  const [move, setMove] = useState<Move>();
+  const [move, setMove] = useState<Api.Dn>();
   if (rules.length === 0)
     return (
       <Empty title="There are no mail rules">
@@ -100,11 +104,11 @@ function RuleList({ rules }: { rules: Api.ListedRule[] }) {
           <Rule
             key={rule.rule}
             rule={rule}
-            onMoveUp={index > 0 ? () => planMoveUp(rules, rule).then(setMove) : undefined}
+            onMoveUp={index > 0 ? () => setMove(rule.rule) : undefined}
           />
         ))}
       </ol>
-      {move && <MoveDialog move={move} onClose={() => setMove(undefined)} />}
+      {move && <MoveDialog dn={move} onClose={() => setMove(undefined)} />}
     </>
   );
 }

@@ -3,6 +3,7 @@
 import { useId, useState } from 'preact/hooks';
 import { nameOf } from '../../../format';
 import { useApi } from '../../../resource';
+import { Field } from '../../../ui';
 import { asShown, typing, type WidgetProps } from './widget';
 
 const siteOf = (dn: Api.Dn) => dn.split('/', 3).join('/').toLowerCase();
@@ -59,6 +60,10 @@ export function RecipientInput({ dn, control, label, text, patterns, kinds, onCh
     </>
   );
 }
+
+export const RecipientField = (props: Props & { hint?: string; error?: string }) => (
+  <Field {...props}>{(control) => <RecipientInput {...props} control={control} />}</Field>
+);
 
 export function RecipientWidget({ dn, attribute, control, value, saved, onChange }: WidgetProps) {
   return (
