@@ -318,6 +318,6 @@ test('one row for an incident, errors first, and the tile agrees with Track', as
   await otto.click(otto.link(/^Not delivered/));
   await until(
     'Track has two',
-    async () => (await otto.row(/not delivered|bounced/i).count()) === 2,
+    async () => (await otto.row(/not delivered|member failed/i).count()) === 2,
   );
 });
