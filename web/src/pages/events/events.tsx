@@ -162,7 +162,7 @@ function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: st
   const { view, loadMore, unfinished } = props.list;
   const { grouped } = props.fresh;
   const rows = useStill(props.fresh, view);
-  const selection = useSelection(view);
+  const selection = useSelection(view, props.list);
   const [seen, setSeen] = useState<Seen>();
   const id = ({ last }: Row) => (grouped ? groupKey(last) : String(last.seq));
   const chosen = seenIn(rows.items.filter((row) => selection.has(id(row))));
@@ -186,9 +186,13 @@ function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: st
         current={current && id(current)}
         onMore={grouped || unfinished ? undefined : loadMore}
       />
-      {(selection.all || selection.ids.length > 0) && (
+      {!selection.isEmpty && (
         <SelectionBar selection={selection} total={rows.items.length}>
-          <Button need="operate" disabled={!chosen.count} onClick={() => setSeen(chosen)}>
+          <Button
+            need="operate"
+            disabled={selection.lock ?? !chosen.count}
+            onClick={() => setSeen(chosen)}
+          >
             Acknowledge {plural(chosen.count ?? 0, 'event')}
           </Button>
         </SelectionBar>

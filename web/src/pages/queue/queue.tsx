@@ -25,6 +25,7 @@ import {
   useSelection,
   type Selection,
 } from '../../ui';
+import { allRows } from '../bulk/plan';
 import { Message } from '../message/message';
 import { card, COLUMNS, stateName } from './item';
 import { Jobs, queueChanges } from './jobs';
@@ -76,14 +77,10 @@ function useQueue(question: Question) {
 }
 
 async function exportCsv(question: Question, selection: Selection) {
-  let items: Api.QueueItem[] = [];
-  for (let cursor: string | null = ''; cursor !== null;) {
-    const page: Api.QueuePage = await call('GET /v1/queue', {
-      query: { ...question, cursor, limit: MOST_ROWS },
-    });
-    items = items.concat(page.items.filter(({ id }) => selection.isEmpty || selection.has(id)));
-    cursor = page.next;
-  }
+  const matches = await allRows((query) =>
+    call('GET /v1/queue', { query: { ...question, ...query, limit: MOST_ROWS } }),
+  );
+  const items = matches.filter(({ id }) => selection.isEmpty || selection.has(id));
   const members = [
     'mts-id',
     'kind',
