@@ -139,13 +139,11 @@ test('job: see sizes, send again, export, and erase somebody', async (world) => 
   await until('Ann has it', async () =>
     JSON.stringify(await london.ctl('mailbox', 'list', 'ann')).includes('"kind":"message"'),
   );
-  for (const [name, mails] of [
-    ['Save as EML', 1],
-    ['Save as mbox', 2],
-  ] as const) {
-    const text = readFileSync(await ada.download(name), 'utf8');
-    assert.equal(text.match(/^Subject: Lunch/gm)?.length, mails);
-  }
+  const mails = async (button: string) =>
+    readFileSync(await ada.download(button), 'utf8').match(/^Subject: Lunch/gm)?.length;
+  assert.equal(await mails('Save as EML'), 1);
+  await ada.click('‹ Entries');
+  assert.equal(await mails('Save as mbox'), 2);
   await london.ctl('set', 'ann', 'size-quota=1M');
   const large = `${london.directory}/large`;
   writeFileSync(large, Buffer.alloc(2 ** 20));
