@@ -312,8 +312,8 @@ OF_HARDSHIPS = {
             ('src/mts/recipient_outcome.c', 'evidence->is_list ? MTS_RESULT_EXPANDED',
              'false ? MTS_RESULT_EXPANDED')],
         'the report on an alias is shown for nobody': [
-            ('src/mts/recipient_outcome.c', 'find_by_elimination(s, numbered);',
-             'find_by_elimination(s, MTS_NO_RECIPIENT);')],
+            ('src/mts/recipient_outcome.c', 'find_by_elimination(s, numbered,',
+             'find_by_elimination(s, MTS_NO_RECIPIENT,')],
         'an alias is shown as returned after its delivery': [
             ('src/mts/recipient_outcome.c', 'return indirect >= MTS_RESULT_EXPANDED;', 'return false;')],
         'a deletion is shown in place of a reported delivery': [
@@ -336,7 +336,8 @@ OF_HARDSHIPS = {
         "a member's failure is shown as safe to resend": [
             ('src/mts/recipient_outcome.c', 'MTS_RESULT_FAILED && !r->is_indirect', 'MTS_RESULT_FAILED')],
         'a bounce in doubt is shown as safe to resend': [
-            ('src/mta/decide/failure.c', 'failure.reason = MTS_TRANSFER_FAILURE;', '')],
+            ('src/mta/decide/failure.c', 'failure.reason = MTS_TRANSFER_FAILURE;', ''),
+            ('src/mts/recipient_outcome.c', 'r->was_in_doubt ||', '(r->was_in_doubt && false) ||')],
     },
     'team': {
         'a team cannot stand in for its member': [

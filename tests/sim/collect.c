@@ -124,7 +124,7 @@ static bool is_full(const struct sim_node *node)
 }
 
 /* A call that finds a server full is made again after the whole interval. */
-static void judge_wait(struct sim_world *w, int64_t most)
+static void judge_wait(struct sim_world *w, int64_t most, bool do_faults_last)
 {
     struct sim_collect *k = &w->collect;
     const int64_t now = sim_now(w);
@@ -133,6 +133,8 @@ static void judge_wait(struct sim_world *w, int64_t most)
         return;
     if (k->full_at >= k->waits_since && now - k->full_at <= most)
         k->excused = k->excused || sim_excuse(w, SIM_X_SERVER_FULL, 0);
+    else if (do_faults_last)
+        k->excused = k->excused || sim_excuse(w, SIM_X_FAULTS_LAST, 0);
     else
         sim_violated(w, "collected", 0,
                      "mail has waited at %s for %lld s, and %s does not fetch it",
@@ -145,15 +147,20 @@ void sim_collect_watch(struct sim_world *w)
     struct sim_collect *k = &w->collect;
     const int64_t now = sim_now(w);
     const bool sound = now < k->first_fault;
+    const bool do_faults_last = !sound && !w->healed;
 
     if (!k->entry)
         return;
+    if (k->did_faults_last && !do_faults_last) /* The wait counts from the end of the faults. */
+        k->waits_since = -1;
+    k->did_faults_last = do_faults_last;
     if (k->waits_since >= 0) {
         if (is_full(node_of(w, "node")) || is_full(node_of(w, "peer")))
             k->full_at = now;
-        judge_wait(w, sim_get(k->entry, "every") * SECOND + CALL_MS + (sound ? 0 : SETTLE_MS));
+        judge_wait(w, sim_get(k->entry, "every") * SECOND + CALL_MS + (sound ? 0 : SETTLE_MS),
+                   do_faults_last);
     }
-    if ((!sound && !w->healed) || !mail_waits(node_of(w, "node"), node_of(w, "peer"))) {
+    if (!mail_waits(node_of(w, "node"), node_of(w, "peer"))) {
         k->waits_since = -1;
         k->excused = false;
     } else if (k->waits_since < 0) {

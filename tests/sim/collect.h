@@ -11,6 +11,7 @@ struct sim_collect {
     int64_t first_fault;           /* of the plan */
     int64_t waits_since;           /* mail at the peer, and nothing moves; -1: none does */
     int64_t full_at;               /* when one of the two servers was last at a limit; -1: never */
+    bool did_faults_last;          /* at the last step */
     bool excused;                  /* this wait */
 };
 

@@ -101,14 +101,9 @@ static const struct {
     [SIM_X_DELIVERY_UNREPORTED] = {"delivery-unreported",
                                    "one copy was given up or deleted, another reached the "
                                    "recipient, and no report of that delivery had arrived"},
-    [SIM_X_HANDED_OVER] = {"handed-over",
-                           "a gateway reported a handover, and its bounce had not arrived"},
     [SIM_X_LIST_LIKE_AN_ALIAS] = {"list-like-an-alias",
-                                  "1984 P1 had dropped the history of a remote list, and the "
-                                  "failure of one member was the only report that pointed to it"},
-    [SIM_X_ALIAS_UNCONFIRMED] = {"alias-unconfirmed",
-                                 "a report with another address and no history came before the "
-                                 "transfer was confirmed, for a letter with several recipients"},
+                                  "1984 P1 had dropped the history of a remote list, and no report "
+                                  "that names the list had arrived"},
     [SIM_X_RENUMBERED] = {"renumbered",
                           "a report had neither the address nor the number of its recipient, and "
                           "no final report had the address of the recipient that is shown"},
@@ -119,6 +114,8 @@ static const struct {
     [SIM_X_SERVER_FULL] =
         {"server-full",
          "a server was at its limit of connections or associations while the mail waited"},
+    [SIM_X_FAULTS_LAST] = {"faults-last",
+                           "mail waited to be collected after a fault, and before all had ended"},
     [SIM_X_DISK_FAILED] = {"disk-failed",
                            "the disk of that MTA failed at that moment, during that transfer, or "
                            "while the overtaken letter was queued"},

@@ -47,14 +47,13 @@ enum sim_excuse {
     SIM_X_CLOCK_SET_BACK,
     /* for a wrong outcome in tracking */
     SIM_X_DELIVERY_UNREPORTED,
-    SIM_X_HANDED_OVER,
     SIM_X_LIST_LIKE_AN_ALIAS,
-    SIM_X_ALIAS_UNCONFIRMED,
     SIM_X_RENUMBERED,
     /* for the rest */
     SIM_X_TERMS_CHANGED,
     SIM_X_UNQUARANTINED,
     SIM_X_SERVER_FULL,
+    SIM_X_FAULTS_LAST,
     SIM_X_DISK_FAILED,
     SIM_X_TRACE_WITHHELD,
     SIM_X_OLD_CHECKPOINT,

@@ -211,16 +211,44 @@ void sim_lodgers_collect(struct sim_world *w, struct sim_node *n)
     collect_orphans(w, n);
 }
 
-/* A letter that is submitted while a change is on its way may be that of either. */
-static int writer_of(const struct sim_lodgers *all, const struct sim_letter *l)
+/* The last lodger whose turn had been ordered at this time. */
+static int ordered_by(const struct sim_lodgers *all, int64_t ms)
 {
-    if (l->lodger == NOBODY || l->state != SIM_ACCEPTED ||
-        l->written_ms <= all->ordered[l->lodger].last_ms)
-        return NOBODY;
-    if (all->ordered[l->lodger + 1].first_ms &&
-        l->accepted_ms >= all->ordered[l->lodger + 1].first_ms)
-        return NOBODY;
-    return l->lodger;
+    int lodger = 0;
+
+    while (lodger + 1 < SIM_LODGERS && all->ordered[lodger + 1].first_ms &&
+           all->ordered[lodger + 1].first_ms <= ms)
+        lodger++;
+    return lodger;
+}
+
+struct writers {
+    int first, last;
+};
+
+/* A letter that is submitted while a change is on its way may be that of either lodger. */
+static struct writers writers_of(const struct sim_lodgers *all, const struct sim_letter *l)
+{
+    struct writers writers = {l->lodger, SIM_LODGERS - 1};
+
+    if (l->lodger == NOBODY)
+        writers.first = ordered_by(all, l->written_ms) - 1;
+    else if (l->written_ms <= all->ordered[l->lodger].last_ms)
+        writers.first = l->lodger - 1;
+    if (writers.first < 0)
+        writers.first = 0;
+    if (l->state == SIM_ACCEPTED)
+        writers.last = ordered_by(all, l->accepted_ms);
+    return writers;
+}
+
+static bool do_all_have_a_mailbox(const struct directory *directory, struct writers writers)
+{
+    for (int lodger = writers.first; lodger <= writers.last; lodger++) {
+        if (name_of(directory, lodger) == SIM_LODGERS)
+            return false;
+    }
+    return true;
 }
 
 void sim_lodgers_judge(const struct sim_node *n, const char *mailbox, const struct sim_letter *l,
@@ -229,15 +257,18 @@ void sim_lodgers_judge(const struct sim_node *n, const char *mailbox, const stru
     const struct sim_lodgers *all = &n->world->lodgers;
     const struct directory *directory = mta_directory(n->mta);
     const int reader = *mailbox == '/' ? lodger_of(directory_find(directory, mailbox)) : NOBODY;
-    const int writer = json_object_get(entry, "results") ? writer_of(all, l) : NOBODY;
+    const struct writers writers = writers_of(all, l);
+    const int writer = writers.first;
 
     if (reader != NOBODY &&
         json_integer_value(json_object_get(entry, "delivered-ms")) < all->ordered[reader].first_ms)
         sim_violated(n->world, "own-mail", l->serial, "lodger %d has an entry from before his time",
                      reader);
-    if (writer == NOBODY || writer == reader)
+    if (!json_object_get(entry, "results") || sim_get(l->entry, "from") != SIM_LODGER_USER)
         return;
-    if (name_of(directory, writer) < SIM_LODGERS)
+    if (reader >= writers.first && reader <= writers.last)
+        return;
+    if (do_all_have_a_mailbox(directory, writers))
         sim_violated(n->world, "report-follows", l->serial, "a report for lodger %d lies in %s",
                      writer, mailbox);
     else if (reader != NOBODY && json_integer_value(json_object_get(entry, "content-length")))

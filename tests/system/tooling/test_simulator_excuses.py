@@ -71,10 +71,7 @@ EARNED_BY = {
                        '1500 clock node=1 ahead=-60000', '2000 send node=1 size=9 to=200',
                        '4000 refuse node=2'],
     'delivery-unreported': 'mode-changed-and-never-asked',
-    'handed-over': 'bounce-after-a-handover',
     'list-like-an-alias': ['0 world nodes=1', ROBOT + ' mode=2', '2 send node=1 size=9 report=1 to=5118'],
-    'alias-unconfirmed': ['0 world nodes=1', ROBOT, '1 answers robot=1 how=13',
-                          '2 send node=1 size=9 report=1 to=5110,5115', '5000 break'],
     'renumbered': ['0 world nodes=1', ROBOT, '0 reporter robot=1 renumbers=1',
                    '2 send node=1 size=9 report=2 to=100,5115'],
     'terms-changed': ['0 world nodes=2', PAIR, '0 takes node=1 ia5=1', '1 refuse node=2 on=1',
@@ -85,6 +82,8 @@ EARNED_BY = {
     'server-full': ['0 world nodes=2 most=1', PAIR + ' twa=1', '0 collect node=1 peer=2 every=60',
                     '0 robot robot=1 a=2', '2000 send node=2 size=9 to=100',
                     *[f'{2000 + i * 10000} send node=2 size=9 to=5100' for i in range(40)]],
+    'faults-last': ['0 world nodes=2', PAIR + ' twa=1', '0 collect node=1 peer=2 every=60',
+                    '1 refuse node=2 on=1', '2000 send node=2 size=9 to=100', END],
     # The first commit after the start saves the time, so the second one must fail too.
     'disk-failed': ['0 world nodes=2 delay=20', PAIR, '1 refuse node=2 on=1', '2 send node=1 size=9 to=200',
                     '1000 stop node=1 down=100', '1101 fails node=1 calls=1 times=2',
@@ -130,6 +129,12 @@ def test_mail_makes_no_detour_through_an_mta_that_its_trace_shows(tmp_path):
     done = replay('round-by-another-way', tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
     assert not excuses_in(done.stdout)
+
+
+@pytest.mark.parametrize('plan', ['member-of-the-only-remote-list', 'member-of-a-nested-remote-list'])
+def test_a_report_on_a_member_shows_the_only_recipient_that_left_to_be_a_list(plan, tmp_path):
+    done = replay(plan, tmp_path)
+    assert done.returncode == 0 and 'list-like-an-alias' not in excuses_in(done.stdout)
 
 
 def test_a_loop_that_has_the_internal_trace_needs_no_excuse(tmp_path):
