@@ -184,7 +184,7 @@ def test_revoked_tokens_stay_revoked_and_queued_mail_is_in_doubt(database, world
         assert [token['name'] for token in ask(node.start(), 'token', 'list')] == ['good']
     [item] = wait_for(node.queue, 'the queue is loaded')
     ask(node, '--yes', 'queue', 'return', item['item'])
-    [recipient] = node.tracked(item['mts-id'])[0]['recipients']
+    [recipient] = Api(node).get('/v1/track/search', mts_id=item['mts-id'])['items'][0]['recipients']
     assert recipient['reason'] == 'transfer-failure' and 'resend-safe' not in recipient
 
 

@@ -298,9 +298,9 @@ static bool is_list_like_an_alias(const struct case_ *c, const struct recipient 
 
 /* A report has neither the address nor the number of the recipient that it is about. That misleads
  * an MTA about this recipient, and about the owner of the number, until a final report has their
- * address.
+ * address. Even then, it looks like the failure of a member.
  */
-static bool is_misnumbered(const struct case_ *c, const struct recipient *r)
+static bool is_misnumbered(const struct case_ *c, const struct recipient *r, bool shows_member)
 {
     bool is_affected = false;
 
@@ -309,7 +309,7 @@ static bool is_misnumbered(const struct case_ *c, const struct recipient *r)
         /* The report of a delivery would have replaced that of a transfer that was given up. */
         const bool is_final = !result->is_handover && !result->is_given_up;
 
-        if (result->address == r->address && is_final)
+        if (result->address == r->address && is_final && !shows_member)
             return false;
         if (result->number == result->true_number || is_named(c, result->address) ||
             is_named(c, result->intended))
@@ -377,7 +377,7 @@ static bool is_true(const struct case_ *c, const struct recipient *r, const char
     if (is_word(word, "not-delivered"))
         return !r->has_it;
     if (is_word(word, "member-failed"))
-        return r->was_accepted && r->has_stopped_member;
+        return r->was_accepted && r->is_list && (r->has_stopped_member || r->was_stopped);
     if (is_word(word, "delivered") && is_handover)
         return has_report(c, r, HANDOVER) && !has_report(c, r, FAILURE);
     if (is_word(word, "delivered"))
@@ -407,7 +407,7 @@ static void judge(struct case_ *c, struct recipient *r, const json_t *row, const
         use_excuse(c, r, SIM_X_LIST_LIKE_AN_ALIAS);
     else if (shows_failure && is_delivery_unreported(c, r))
         use_excuse(c, r, SIM_X_DELIVERY_UNREPORTED);
-    else if (is_misnumbered(c, r))
+    else if (is_misnumbered(c, r, is_word(word, "member-failed")))
         use_excuse(c, r, SIM_X_RENUMBERED);
     else
         sim_violated(c->world, "true-outcome", c->letter->serial,
