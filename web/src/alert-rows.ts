@@ -16,12 +16,9 @@ export const SEVERITY_TONES: Record<Api.AlertSeverity, Tone> = {
 
 export const isCleared = (entry: Api.Attention): boolean => entry.level === 'solved';
 
-/** During a rolling upgrade, nodes of release 0.4.0 report only a level. */
-export function severityOf({ severity, level, event }: Api.Attention): Api.AlertSeverity {
-  if (severity) return severity;
-  if (level === 'stopped') return 'critical';
-  return event ? 'notice' : 'warning';
-}
+/** A resolved alert has no severity. */
+export const severityOf = (entry: Api.Attention): Api.AlertSeverity =>
+  entry.severity ?? (entry.event ? 'notice' : 'warning');
 
 export const isNotice = (entry: Api.Attention): boolean => severityOf(entry) === 'notice';
 export const toneOf = (entry: Api.Attention): Tone => SEVERITY_TONES[severityOf(entry)];

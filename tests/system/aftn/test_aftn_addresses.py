@@ -303,7 +303,7 @@ def test_a_centre_without_a_gateway_keeps_copies(tmp_path):
         mta.kill()
 
 
-def test_the_first_import_lists_the_server_apart_and_an_older_centre_is_told(tmp_path):
+def test_the_first_import_enables_the_archive_and_an_older_centre_is_told(tmp_path):
     def notices():
         return [alert for alert in Api(mta).get('/v1/attention')
                 if alert['rule'] == 'aftn-archive' and alert['level'] != 'solved']
@@ -314,8 +314,8 @@ def test_the_first_import_lists_the_server_apart_and_an_older_centre_is_told(tmp
         assert not notices()
         for options in ['--dry-run'], []:
             answer = mta.ctl('aftn', 'import', *options, TABLES)
-            assert [change['class'] for change in answer['changes']] == ['aftn-tables']
-            [server] = answer['server-changes']
+            server, tables = sorted(answer['changes'], key=lambda change: change['class'] != 'server')
+            assert tables['class'] == 'aftn-tables'
             assert server['attributes']['archive']['to'] is True
         assert not notices()
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clearedAlertsIn, openAlertsIn, severityOf, soundsAlarm } from '../../src/alert-rows';
+import { clearedAlertsIn, openAlertsIn, soundsAlarm } from '../../src/alert-rows';
 
 const entry = (id: string, members: Partial<Api.Attention> = {}): Api.Attention => ({
   id,
@@ -25,14 +25,6 @@ void test('a part is inside its row, and is not lost if that row is not open', (
   assert.deepEqual(rows(part), ['part']);
   assert.deepEqual(rows(part, cleared), ['part']);
   assert.equal(clearedAlertsIn([cleared, { ...part, level: 'solved' }]).length, 1);
-});
-
-void test('an alert of release 0.4.0 has the severity that it has in the health status', () => {
-  const event = { number: 142, severity: 'warning' } as const;
-  assert.equal(severityOf(entry('a', { level: 'stopped', event })), 'critical');
-  assert.equal(severityOf(entry('a')), 'warning');
-  assert.equal(severityOf(entry('a', { event })), 'notice');
-  assert.equal(severityOf(entry('a', { severity: 'notice' })), 'notice');
 });
 
 void test('acknowledging a row silences its parts, but not the control position', () => {

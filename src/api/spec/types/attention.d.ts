@@ -42,7 +42,7 @@ declare namespace Api {
     id: string;
     rule: string;
     level: AttentionLevel;
-    /** Absent if the alert is resolved, or comes from a node running release 0.4.0 or older. */
+    /** Absent if the alert is resolved. */
     severity?: AlertSeverity;
     /**
      * The ID of the parent alert, if this alert is a symptom of it or groups its events. Alerts
@@ -64,10 +64,7 @@ declare namespace Api {
     /** A short phrase that can be displayed as the status of the MTA. */
     headline: string;
     text: string;
-    /**
-     * A self-contained one-line summary, without DNs. Absent if the alert comes from a node running
-     * release 0.2.0.
-     */
+    /** A self-contained one-line summary, without DNs. */
     summary?: string;
     'since-ms': Instant;
     'solved-ms'?: Instant;

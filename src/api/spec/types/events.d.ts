@@ -157,7 +157,7 @@ declare namespace Api {
     'time-ms': Instant;
     action: string;
     detail: TrackDetail;
-    /** A one-sentence description of the step. Release 0.2.0 returns neither text nor tone. */
+    /** A one-sentence description of the step. */
     text?: string;
     tone?: Tone;
   }

@@ -82,7 +82,7 @@ declare namespace Api {
       standby?: string;
     };
     counts: GatewayCounts;
-    /** At most one for each object. Gateways up to release 0.5 send only flows and other-side. */
+    /** At most one for each object. */
     faults?: ServiceFault[];
     /** True until a restarted gateway has checked whether its previous faults still exist. */
     starting?: boolean;

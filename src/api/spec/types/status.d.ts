@@ -70,7 +70,7 @@ declare namespace Api {
 
   interface Counts {
     associations: Integer;
-    /** The number of bound user agents. Absent on nodes running release 0.2.0. */
+    /** The number of bound user agents. */
     users?: Integer;
     queued: Integer;
     held: Integer;
@@ -136,8 +136,7 @@ declare namespace Api {
     /** One or two sentences of detail, such as "40 messages queued, oldest 9 min." */
     detail: string;
     /**
-     * The number of active root-cause alerts by severity, excluding nodes running release 0.4.0 or
-     * older.
+     * The number of active root-cause alerts by severity.
      */
     alerts?: { critical: Integer; warning: Integer; notice: Integer };
     /** The number of active alerts by level. */
@@ -156,7 +155,7 @@ declare namespace Api {
      */
     'last-backup-ms'?: Instant;
     'lost-span'?: LostSpan;
-    /** The health status. Not returned by release 0.2.0. */
+    /** The health status. */
     verdict?: Verdict;
     'mta-name': string;
     /** The server object of this MTA. */

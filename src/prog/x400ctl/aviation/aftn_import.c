@@ -146,22 +146,6 @@ static void show_import(const json_t *json)
     suggest_revert(json);
 }
 
-/* Scripts rely on "changes" having only editions, so the raised settings are listed separately. */
-static void separate_server_changes(json_t *answer)
-{
-    json_t *editions = json_array();
-    json_t *servers = json_array();
-
-    JSON_FOR(change, json_object_get(answer, "changes"))
-        json_array_append(x4_json_text_is(change, "class", "server") ? servers : editions, change);
-    if (json_array_size(servers) > 0) {
-        json_object_set(answer, "changes", editions);
-        json_object_set(answer, "server-changes", servers);
-    }
-    json_decref(editions);
-    json_decref(servers);
-}
-
 static int send_document(const struct import *im)
 {
     const char *at = args_option(&im->ctl->args, "at");
@@ -173,7 +157,6 @@ static int send_document(const struct import *im)
     if (!im->ctl->json)
         show_rows(im);
     r.upload = (struct upload){.content_type = "application/yaml", .body = slice_str(text)};
-    r.rearrange = separate_server_changes;
     if (request_change(&r, show_import) && !im->ctl->json && !x4_json_flag(r.json, "dry-run")) {
         if (at)
             suggest_command("check the routes of this edition", "aftn", "tables", "--at", at, NULL);

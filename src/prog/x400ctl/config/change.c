@@ -188,8 +188,6 @@ bool request_change(struct request *r, show_fn *show)
         return false;
     if (!ctl->json && args_option(&ctl->args, "dry-run"))
         json_object_set_new(r->json, "dry-run", json_true());
-    if (ctl->json && r->rearrange)
-        r->rearrange(r->json);
     print_result(ctl, r->json, show);
     if (x4_json_flag(r->json, "dry-run"))
         printf("(dry run: nothing was changed)\n");

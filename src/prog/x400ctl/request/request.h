@@ -36,8 +36,6 @@ struct request {
     const char *idempotency_key; /* may be NULL */
     struct upload upload;
     struct buf json_body; /* storage for upload.body when the body is JSON */
-    /* If set, request_change() applies it to the answer that --json prints. */
-    void (*rearrange)(json_t *answer);
     struct progress progress; /* of a paged search */
     bool has_rows;            /* An earlier page of the search was not empty. */
 

@@ -11,9 +11,6 @@ import type { ShowDialog } from './offers';
 const offerOf = (entry: Api.Attention, action: Api.Offer['action']) =>
   entry.offers.find((offer) => offer.action === action);
 
-/** Release 0.4.0 can only assign or dismiss an alert, and acknowledges events separately. */
-const isFromOldNode = (alert: Alert) => !alert.severity;
-
 function eventsOf(alert: Alert): Seen {
   const events = [alert, ...alert.parts].flatMap((entry) => {
     const last = offerOf(entry, 'acknowledge')?.with;
@@ -28,8 +25,9 @@ function AlertDialog({ alert, onClose }: { alert: Alert; onClose: () => void }) 
   const [dismiss, setDismiss] = useState(false);
   const staysOpen = alert.clears !== 'acknowledgement';
   async function run() {
-    const action = isFromOldNode(alert) ? { take: true } : { acknowledge: true };
-    await call('POST /v1/attention', { body: { id: alert.id, ...action, dismiss, comment } });
+    await call('POST /v1/attention', {
+      body: { id: alert.id, acknowledge: true, dismiss, comment },
+    });
     onClose();
   }
   return (
@@ -68,7 +66,7 @@ export function AcknowledgeAlert({ alert, show }: { alert: Alert; show: ShowDial
   const close = () => show(null);
   function open() {
     // For plain events, the dialog of the event log can also mute further occurrences.
-    const isPlainEvent = alert.event && (isNotice(alert) || isFromOldNode(alert));
+    const isPlainEvent = alert.event && isNotice(alert);
     if (isPlainEvent) show(<AcknowledgeDialog seen={eventsOf(alert)} onClose={close} />);
     else show(<AlertDialog alert={alert} onClose={close} />);
   }

@@ -41,7 +41,7 @@ export function summaryOf(message: Api.TrackedMessage): [Tone, string] {
 export const isWaiting = ({ outcome }: Tracked) => outcome === 'pending';
 export const isFinal = ({ outcome }: Tracked) => outcome !== 'pending' && outcome !== 'sent';
 
-/** A peer of release 0.2.0 gives no sentences, so the names of X.411 and of its records stand in. */
+/** Without a sentence for a cause, its X.411 name stands in. */
 export const causeOf = ({ cause, reason, diagnostic }: Api.TrackedRecipient): Api.Cause =>
   cause ?? { text: diagnostic ?? reason ?? '', advice: '' };
 

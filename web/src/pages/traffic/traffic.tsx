@@ -16,7 +16,6 @@ interface Partner extends Api.PartnerTraffic {
   'bounced-out': number;
 }
 
-/** Release 0.4.0 does not report `bounced`. */
 const withBounces = (p: Api.PartnerTraffic): Partner => ({
   ...p,
   'bounced-out': p.returned + (p.bounced || 0),
@@ -91,7 +90,7 @@ function Chart({ title, traffic, hours }: { title: string; traffic: Api.Traffic;
   );
 }
 
-/** The totals of the listed partners. Release 0.5 does not report these figures. */
+/** The totals of the listed partners. */
 function Totals({ traffic }: { traffic: Api.Traffic }) {
   const day = traffic['peak-day'];
   const byPriority = (way: 'in' | 'out') =>
