@@ -102,10 +102,10 @@ def ordered(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[
     with contextlib.ExitStack() as stack:
         wire = stack.enter_context(Wire(there.address, there.port, ROUND_TRIP_MS / 1000))
         host, port = wire.server_address[:2]
-        links = {here: (there, {'remote-hosts': [host], 'remote-port': port}),
-                 there: (here, {'remote-hosts': [host]})}
+        links = [(here, (there, {'remote-hosts': [host], 'remote-port': port})),
+                 (there, (here, {'remote-hosts': [host]}))]
         london, paris = (Mta(place, directory / place.name, site(place, [link], **dict.fromkeys(QUICK)),
-                             debug=False) for place, link in links.items())
+                             debug=False) for place, link in links)
         for mta in london, paris:
             stack.callback(mta.start().kill)
         for is_folder in True, False:

@@ -281,7 +281,7 @@ OF_HARDSHIPS = {
     },
     'choking': {
         'a long message stops the others': [
-            ('src/mta/send/suspect_items.c', '&& n < SCAN_MAX;', '&& false;')],
+            ('src/mta/send/suspect_items.c', 'examined++ >= SCAN_MAX', 'examined++ < SCAN_MAX')],
     },
     'circle': {
         'a circle through a neighbour has no end': [

@@ -149,6 +149,7 @@ struct mta_item *mta_enqueue_item(struct mta_work *w, struct mta_queue *queue,
         item->form = w->replaced->form;
         item->denials = w->replaced->denials;
         item->failures = w->replaced->failures;
+        item->folder = w->replaced->folder;
     }
     item->expires_ms = never_expires(w, queue) ? INT64_MAX : expiry(w);
     list_push_back(&w->items, &item->in_place);
