@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Two administrators make random selections and act on them, each while the other's selection is
-// still open. After every action, the store must agree with a model. SEEDS="2 3" selects other seeds.
+// still open. After every action, the store must agree with a model. SEEDS="3 4" selects other seeds.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test, usedSite, type Mta, type Operator } from '../harness';
@@ -166,7 +166,7 @@ async function act(who: Operator, selected: Selected, model: Model, random: Rand
   return button;
 }
 
-for (const seed of (process.env.SEEDS ?? '1').split(' ').map(Number)) {
+for (const seed of (process.env.SEEDS ?? '2').split(' ').map(Number)) {
   test(`random selections of two administrators agree with a model, seed ${seed}`, async (world) => {
     const { london, ada, alan } = await usedSite(world);
     const random = randomOf(seed);
