@@ -134,6 +134,22 @@ static struct recipient truth_by_address(const struct case_ *c, int address)
     return r;
 }
 
+/* A copy can be given up under any address to which it is redirected. */
+static bool was_stopped_on_the_way(const struct case_ *c, int address)
+{
+    const unsigned steps = sim_deputies_lead(c->world->plan, c->letter->entry, address).steps;
+
+    for (unsigned i = 0; i <= steps; i++) {
+        const struct sim_entry *away = sim_deputy_of(c->world->plan, address);
+
+        if (truth_by_address(c, address).was_stopped)
+            return true;
+        if (away && away->to_count)
+            address = away->to[0];
+    }
+    return false;
+}
+
 /* A list that has accepted the letter has reached only those members who have it. */
 static struct recipient truth_with_members(const struct case_ *c, int address)
 {
@@ -148,7 +164,7 @@ static struct recipient truth_with_members(const struct case_ *c, int address)
         const struct recipient deputy = truth_by_address(c, last_address_of(c, reach.to[i]));
 
         r.has_it |= (member.has_it && !member.is_list) || (deputy.has_it && !deputy.is_list);
-        r.has_stopped_member |= member.was_stopped || deputy.was_stopped;
+        r.has_stopped_member |= deputy.was_stopped || was_stopped_on_the_way(c, member.address);
         r.has_remote_list |= member.has_remote_list;
     }
     r.was_stopped |= r.has_stopped_member && is_local(c, &r);
