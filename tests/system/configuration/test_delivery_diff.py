@@ -140,6 +140,8 @@ def test_a_restriction_warns_of_mail_that_a_rule_redirects(mta):
 
 
 def test_a_leave_warns_only_of_other_addresses_that_lose_their_mail(mta):
+    assert [harm['kind'] for harm in dry_run(mta, ('leave', 'bob'))['harms']] == ['reference-lost']
+    mta.ctl('set', 'cy', 'deputy-when=disabled')
     assert is_silent(dry_run(mta, ('leave', 'bob')))
     mta.ctl('set', 'cy', 'enabled=false')
     [warning] = dry_run(mta, ('leave', 'bob'))['warnings']
