@@ -304,6 +304,8 @@ EVENT(KEPT_COPY_HELD, 20122, WARNING, X400,
 EVENT(PERHAPS_DISCARDED, 20123, WARNING, X400,
       "{mts-id}: message acknowledged by {connector} in X.410 mode, but lost if the peer runs the PP MTA; set extensions to explicit for PP, and to all for any other MTA",
       "It is not known which encoding of extensions the peer supports. Ask its operator which MTA software it runs. If it is PP, have the messages listed in these events resent.")
+EVENT(ENCODING_TEST, 20124, INFO, X400,
+      "{mts-id}: test message for the non-existent recipient {to} queued for {connector}; the report on it will show how the peer encodes extensions", "")
 EVENT(ORIGINATOR_BORROWED, 20130, WARNING, SECURITY,
       "{mts-id}: possibly spoofed sender {originator} from {connector}: the address belongs to '{owner}'; the message is accepted because originators is not set on the connector, but the sender will not match any accept-from list (logged once an hour)",
       "Set originators on the connector to the sender addresses that this peer may use; all others are then rejected. Use * to allow any sender.")

@@ -129,7 +129,6 @@ void mta_housekeeping(void *ctx)
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         mta_prefetch_review(q);
         mta_clearance_review(mta, q);
-        mta_discards_review(mta, q);
         if (mta_queue_wake(q, now))
             mta_kick(q);
         if (mta_queue_next(q) < next)

@@ -144,7 +144,6 @@ void mta_free(struct mta **handle)
     mta_sweep_free(&mta->mailbox_expiry);
     mta_sweep_free(&mta->pin_expiry);
     mta_sweep_free(&mta->kept_copies);
-    mta_discards_cancel(mta);
     mta_receipts_free(&mta->receipts);
     mta_loop_cache_free(mta->loop_cache);
     mta_spool_free(mta);

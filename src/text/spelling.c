@@ -146,7 +146,8 @@ struct writing {
 static void add_cost(struct spelling_cost *cost, enum fit fit, uint64_t count)
 {
     cost->substituted += fit == FIT_SAME_MEANING ? count : 0;
-    cost->lost += fit == FIT_LOSS ? count : 0;
+    cost->lost += fit >= FIT_LOSS ? count : 0;
+    cost->unwritten += fit == FIT_NONE ? count : 0;
 }
 
 static const struct character *look_up(struct writing *w, uint32_t code)

@@ -11,6 +11,7 @@
 struct spelling_cost {
     uint64_t substituted; /* replaced without loss of meaning: quotes, dashes, spaces, ligatures */
     uint64_t lost;        /* replaced with loss: a letter without its accent, ^3, '?' */
+    uint64_t unwritten;   /* those among the lost that have no substitute, and become '?' */
 };
 
 static inline uint64_t spelling_missing(struct spelling_cost cost)

@@ -210,5 +210,5 @@ struct spelling spelling_of(uint32_t code, const struct spelling_rules *rules)
 {
     struct spelling s = {.fit = FIT_EXACT};
 
-    return add(&s, code, rules, 0) ? s : (struct spelling){{'?'}, 1, FIT_LOSS};
+    return add(&s, code, rules, 0) ? s : (struct spelling){{'?'}, 1, FIT_NONE};
 }

@@ -7,7 +7,7 @@
 
 enum { SUBSTITUTE_MAX = 8 };
 
-enum fit { FIT_EXACT, FIT_SAME_MEANING, FIT_LOSS };
+enum fit { FIT_EXACT, FIT_SAME_MEANING, FIT_LOSS, FIT_NONE };
 
 struct spelling {
     uint8_t octets[SUBSTITUTE_MAX];

@@ -3,14 +3,9 @@
 #include "ua/encoding_check.h"
 
 #include "base/error.h"
-#include "ipm/open/interchange.h"
-#include "ipm/open/part.h"
-#include "ipm/open/vda.h"
-#include "ipm/write/verbatim_text.h"
 #include "text/ascii_text.h"
 #include "text/control.h"
 #include "text/iso2022.h"
-#include "ua/submission.h"
 
 #include <stdio.h>
 
@@ -106,62 +101,6 @@ struct ua_encoding_check ua_check_text_encoding(struct slice utf8)
         explain(&check, "which lacks", first_outside(utf8, check.declared.set),
                 "replace that character");
     return check;
-}
-
-static bool is_recodable(const struct ipm_source *utf8)
-{
-    struct ipm_declared_encoding declared;
-    enum charset set;
-
-    if (ipm_declared_encoding(utf8, &declared) || !(declared.is_xml || vda_is_file(utf8)))
-        return false;
-    return ipm_verbatim_set(utf8, &set) == X4_OK && set != CHARSET_ASCII;
-}
-
-bool ua_is_recodable(struct slice utf8)
-{
-    const struct ipm_source text = ipm_source_of(&utf8);
-
-    return is_recodable(&text);
-}
-
-static bool is_recodable_part(const struct ipm_opened_part *part)
-{
-    struct ipm_interchange_head head;
-
-    if (part->about.kind != IPM_PART_TEXT || ipm_interchange_head(&part->undecoded, &head))
-        return false;
-    return head.wide_charset || is_recodable(&part->data);
-}
-
-static bool has_recodable_part(const struct ipm_source *content, unsigned depth,
-                               struct arena *arena)
-{
-    struct ipm_opened message;
-
-    if (depth > IPM_NESTING_MAX || ipm_open(content, arena, &message))
-        return false;
-    for (size_t i = 0; i < message.part_count; i++) {
-        const struct ipm_opened_part *part = &message.parts[i];
-        const bool is_forwarded = part->about.kind == IPM_PART_MESSAGE;
-
-        if (is_forwarded ? has_recodable_part(&part->data, depth + 1, arena)
-                         : is_recodable_part(part))
-            return true;
-    }
-    return false;
-}
-
-bool ua_has_recodable_part(struct slice content)
-{
-    const struct ipm_source source = ipm_source_of(&content);
-    struct arena arena;
-    bool found;
-
-    arena_init(&arena, UA_ARENA_MAX);
-    found = has_recodable_part(&source, 0, &arena);
-    arena_free(&arena);
-    return found;
 }
 
 struct ua_encoding_check ua_check_file_encoding(struct slice octets)

@@ -13,12 +13,5 @@ struct ua_encoding_check {
 struct ua_encoding_check ua_check_text_encoding(struct slice utf8);
 /* For a file whose bytes are sent unchanged. */
 struct ua_encoding_check ua_check_file_encoding(struct slice octets);
-/* Returns true if a connector's conversion could make this text contradict its XML declaration, or
- * shift the columns of its VDA records. Connectors do not recode other EDI interchanges. */
-bool ua_is_recodable(struct slice utf8);
-/* The same for the text body parts of a message that is to be forwarded. */
-bool ua_has_recodable_part(struct slice content);
-#define UA_RECODABLE                                                                               \
-    "non-ASCII data such as XML or VDA, which a connector may convert to another encoding"
 /* Returns true if the text has ESC, SO or SI, which switch the character set in general text. */
 bool ua_has_set_switch(struct slice text);

@@ -288,8 +288,6 @@ static bool read_text(struct ua_form *f, struct slice text, struct ipm_new_part 
 
     if (*check.problem)
         return refuse(f, "text", "the text %s", check.problem);
-    if (ua_is_recodable(text))
-        add_warning(f, "the text is " UA_RECODABLE "; to prevent that, attach it with send-as");
     *part = ua_text_part(text, UA_TYPED);
     return true;
 }
@@ -391,9 +389,6 @@ static bool read_body(struct ua_form *f)
         *part = (struct ipm_new_part){.data = rest, .delivered = f->delivered};
         if (ua_set_forwarded_kind(part++))
             return refuse(f, "forward", "only interpersonal messages can be forwarded");
-        if (ua_has_recodable_part(rest))
-            add_warning(f, "the forwarded message has " UA_RECODABLE
-                           "; to prevent that, download the body part and attach it with send-as");
     } else if (rest.len > 0) {
         return refuse(f, "attachments", "%zu bytes of data do not belong to any file", rest.len);
     }

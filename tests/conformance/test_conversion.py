@@ -85,8 +85,8 @@ def body_of(got):
     return [part.encoded() for part in decode(got.content)[0].members[1].members]
 
 
-def start(bed, parts, relayed=True, **options):
-    return bed.start({bed.connector(2): {'body-parts': parts, 'convert-relayed': relayed}}, **options)
+def start(bed, parts, **options):
+    return bed.start({bed.connector(2): {'body-parts': parts}}, **options)
 
 
 def let_take(bed, parts, sets=(*SETS, 'other')):
@@ -110,7 +110,9 @@ FAX = tlv(0xa3, tlv(0x31), tlv(0x30, bits('1', 0x03)))
 # body-parts, character-sets, [(what is sent, what arrives)], the types then
 CASES = [
     ([IA5, BILATERAL], ['other'], [
-        (general('Grüße „Łódź“ 5 € 日\r\n'), ia5(b'Grusse "Lodz" 5 EUR ?\r\n')),
+        (general('Grüße „Łódź“ 5 €\r\n'), ia5(b'Grusse "Lodz" 5 EUR\r\n')),
+        (general('ü 日'), ia5(b'MIME-version: 1.0\r\nContent-type: text/plain; charset=UTF-8\r\n'
+                             b'Content-transfer-encoding: quoted-printable\r\n\r\n=C3=BC =E6=97=A5')),
         (teletex(b'caf\xc2e', b'\xa4\xc4 '), ia5(b'cafe\f$~')),
         (general(''), ia5(b'')),
         (file(b'\0\xff', b'more', name=b'a.bin'), bilateral(b'\0\xffmore')),
@@ -178,8 +180,8 @@ def test_independent_decoders(bed, oracle, tmp_path):
 
 
 @element('Body parts for each peer')
-def test_only_what_is_composed_here_changes(bed, tmp_path):
-    _, two, three = start(bed, [TELETEX, BILATERAL], relayed=False)
+def test_mail_is_converted_however_it_came_in(bed, tmp_path):
+    _, two, three = start(bed, [TELETEX, BILATERAL])
     content, path = ipm(general('é'), file(b'x')), tmp_path / 'content'
     path.write_bytes(content)
     sent = bed.iut.send(bed.user('ann'), [two.user('bob'), three.user('eve')], 'Hi', 'Zoë', '--forward', path)
@@ -193,10 +195,10 @@ def test_only_what_is_composed_here_changes(bed, tmp_path):
                 '--content-type', 'p22')
     [], [finished], [] = bed.outcome()
     for got in finished, relay(bed, content):
-        assert (got.content, converted(got)) == (content, None)
+        assert (got.content, converted(got)) == (ipm(teletex(b'\xc2e'), bilateral(b'x')), types('100001'))
 
 
-def test_lists_and_deputies_do_not_compose(bed):
+def test_the_copies_of_lists_and_deputies_are_converted(bed):
     far = bed.lands[1].user('bob')
     team = {'addresses': [bed.user('team')], 'members': [far]}
     one, _, _ = bed.start({bed.connector(2): {'body-parts': [IA5]}, bed.here.mailbox('bob'): {'deputy': far},
@@ -206,7 +208,7 @@ def test_lists_and_deputies_do_not_compose(bed):
         [], [relayed], [] = bed.outcome()
         bed.iut.send(bed.user('ann'), [bed.user(name)], 'Hi', 'Zoë')
         [], [composed], [] = bed.outcome()
-        assert (body_of(relayed), body_of(composed)) == ([general('Zoë')], [ia5(b'Zoe')])
+        assert body_of(relayed) == body_of(composed) == [ia5(b'Zoe')]
 
 
 def test_what_is_taken_keeps_its_octets(bed):
@@ -232,7 +234,6 @@ def test_what_cannot_be_converted_is_reported(bed):
         (LOSS, ipm(general('é')), NO_LOSS),
         (LOSS, ipm(file(b'x', name=b'a.bin')), NO_LOSS),
         (UNSUPPORTED, ipm(in_sets(tlv(0x1b, b'F|'), 87))),
-        (UNSUPPORTED, ipm(in_sets(tlv(0x1b, b'\x1b$BF|')))),
         (IMPRACTICAL, ipm(file(b'x', document='1.0.8571.5.2'))),
         (IMPRACTICAL, ipm(general('e')), SIGNED),
         (IMPRACTICAL, b'cipher', ENCRYPTED, types('000001')),
@@ -243,13 +244,17 @@ def test_what_cannot_be_converted_is_reported(bed):
     assert [relay(bed, *case) for _, *case in cases] == [code for code, *_ in cases]
     bed.iut.wait_event(20421, len(cases))
     assert body_of(relay(bed, ipm(general('e'), file(b'x')), NO_LOSS)) == [ia5(b'e'), bilateral(b'x')]
+    japanese = ipm(in_sets(tlv(0x1b, b'\x1b$BF|')))
+    assert relay(bed, japanese).content.endswith(b'=E6=97=A5')
+    let_take(bed, [TELETEX])
+    assert relay(bed, japanese) == UNSUPPORTED
     let_take(bed, [IA5])
     assert relay(bed, ipm(file(b'x'))) == relay(bed, ipm(bilateral(b'x'))) == UNSUPPORTED
 
 
 @element('Conversion prohibition', 'Conversion prohibition in case of loss of information')
 def test_local_users_can_prohibit(bed):
-    _, two, _ = start(bed, [IA5], relayed=False)
+    _, two, _ = start(bed, [IA5])
     for option in '--no-conversion', '--no-loss':
         bed.iut.send(bed.user('ann'), [two.user('bob')], 'Hi', 'Zoë', option)
         bed.iut.ctl('probe', '--from', bed.user('ann'), '--to', two.user('bob'), option,
@@ -291,6 +296,14 @@ def test_together_with_downgrading(bed):
     got = relay(bed, ipm(general('é'), file(b'x', name=b'a'), heading=[languages]))
     assert got.content == ipm(teletex(b'\xc2e'), bilateral(b'x'))
     assert (got.envelope.child(0x46).number(), converted(got)) == (apdu.P2, types('100001'))
+
+
+def test_the_defaults_of_1984_bounce_nothing_that_the_downgrade_can_carry(bed):
+    bed.start(mode='1984')
+    assert body_of(relay(bed, ipm(general('e')), NO_CONVERSION)) == [ia5(b'e')]
+    assert relay(bed, ipm(general('é')), NO_CONVERSION) == PROHIBITED
+    assert relay(bed, b'no IPM').content == b'no IPM'
+    assert b'application/' in relay(bed, ipm(file(b'x', document='1.0.8571.5.2'))).content
 
 
 def test_downgrading_breaks_no_signature(bed):

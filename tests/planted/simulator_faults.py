@@ -63,9 +63,11 @@ FAULTS = {
     'mail is collected too seldom': [
         ('src/connector/x400/calling/mail_collection.c', 'k->waiting_since + k->interval_ms',
          'k->waiting_since + 2 * k->interval_ms')],
-    'what is relayed is converted': [
-        ('src/mta/convert/rules.c', 'if (capabilities.convert_relayed || w->next_history.composed)',
-         'if (mta_work_envelope(w)->original_eits)')],
+    'only composed mail is converted': [
+        ('src/mta/convert/rules.c', 'if (capabilities.refused_forms || capabilities.refused_sets)',
+         'if (capabilities.refused_forms && w->next_history.composed)')],
+    'mail does not wait for the encoding of its peer': [
+        ('src/mta/send/encoding_test.c', 'risk != MTA_RISKS_DISCARD && !is_suspected', '!is_suspected')],
     'a copy in doubt gets new terms': [
         ('src/mta/send/peer_check.c', ' && !mta_rules_are_binding(w->replaced)', '')],
     'a long circle of deputies has the wrong code': [

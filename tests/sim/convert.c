@@ -88,6 +88,15 @@ static bool begins_with_ia5(const struct sim_plan *plan, int64_t node)
     return false;
 }
 
+bool sim_has_converters(const struct sim_plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        if (plan->entry[i].kind == sim_kind_find("takes"))
+            return true;
+    }
+    return false;
+}
+
 void sim_convert_site(const struct sim_plan *plan, int node, struct buf *out)
 {
     if (begins_with_ia5(plan, node))
@@ -200,18 +209,29 @@ static bool had_terms(struct sim_world *w, const struct sim_letter *l, bool ia5_
     return false;
 }
 
+/* Did it pass another MTA whose neighbours then took only IA5? */
+static bool passed_a_converter(struct sim_world *w, const struct sim_letter *l)
+{
+    SIM_NOTES(n, w)
+    {
+        if (n->process && n->id == sim_letter_id(l) && n->ia5_only &&
+            n->node != sim_get(l->entry, "node"))
+            return true;
+    }
+    return false;
+}
+
 void sim_text_check(struct sim_world *w, const struct sim_letter *l, struct slice content, int node)
 {
     const int64_t origin = sim_get(l->entry, "node");
-    const bool composed = sim_get(l->entry, "text") == COMPOSED;
 
     if (matches(l, content, false)) {
-        if (composed && node > 0 && node != origin && !had_terms(w, l, false))
+        if (node > 0 && node != origin && !had_terms(w, l, false))
             sim_violated(w, "as-taken", l->serial, "teletex went to a peer that takes none");
     } else if (!is_converted(l, content)) {
         sim_violated(w, "as-taken", l->serial, "it is neither the original nor its text in IA5");
-    } else if (!composed || (node != SIM_RULE_COPY && !had_terms(w, l, true))) {
-        sim_violated(w, "as-taken", l->serial, "it was converted where it was not composed");
+    } else if (node != SIM_RULE_COPY && !passed_a_converter(w, l) && !had_terms(w, l, true)) {
+        sim_violated(w, "as-taken", l->serial, "it was converted for a peer that takes teletex");
     }
 }
 

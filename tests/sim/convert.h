@@ -14,6 +14,11 @@ void sim_convert_generate(struct sim_plan *plan);
 void sim_convert_site(const struct sim_plan *plan, int node, struct buf *out);
 void sim_convert_change(struct sim_world *world, const struct sim_entry *entry);
 
+/* Other letters are random octets. A connector that converts would bounce them as malformed, so in
+ * plans with such connectors they have a content type that is not interpersonal. */
+enum { SIM_OPAQUE_CONTENT = 35 };
+bool sim_has_converters(const struct sim_plan *plan);
+
 bool sim_is_text(const struct sim_letter *letter);
 /* For such a letter: members of its submission, and its octets. */
 void sim_text_envelope(const struct sim_letter *letter, json_t *envelope);

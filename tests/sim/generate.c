@@ -572,8 +572,9 @@ static void make_faults(struct making *m, const struct sim_choice *choice, int64
     }
 }
 
-/* In X.410 mode PP discards what it cannot read, so the operator has to say beforehand that it is
- * PP. In normal mode mail waits until PP has written an extension, or he heeds the warning. */
+/* An MTA has to recognize the real PP by itself. A robot that has PP's tags but not its internal
+ * trace looks like a conforming peer, so the operator sets extensions for it: in X.410 mode
+ * beforehand, and in normal mode after the aborts. */
 static void make_habits(struct making *m)
 {
     for (size_t i = 0; i < m->plan->count; i++) {
@@ -582,9 +583,11 @@ static void make_habits(struct making *m)
         if (e->kind != sim_kind_find("robot"))
             continue;
         *sim_arg(e, "restamps") = percent(m, 25);
-        if (sim_get(e, "pp") || (sim_get(e, "mode") == 1 && percent(m, 25))) {
+        if (sim_get(e, "pp") || (sim_get(e, "mode") == 1 && percent(m, 50))) {
             *sim_arg(e, "pp") = percent(m, 50) ? SIM_PP : SIM_PP_WITHOUT_TRACE;
-            *sim_arg(e, "told") = sim_get(e, "mode") == 1 ? SIM_TOLD_AT_FIRST : SIM_TOLD_AT_LAST;
+            if (sim_get(e, "pp") != SIM_PP)
+                *sim_arg(e, "told") =
+                    sim_get(e, "mode") == 1 ? SIM_TOLD_AT_FIRST : SIM_TOLD_AT_LAST;
         }
     }
 }

@@ -174,6 +174,8 @@ json_t *sim_ledger_envelope(const struct sim_world *w, const struct sim_letter *
                     "priority", priorities[sim_get(e, "priority") % 3], "content-identifier", id);
     if (sim_is_text(l))
         sim_text_envelope(l, out);
+    else if (sim_has_converters(w->plan))
+        json_object_set_new(out, "content-type", json_sprintf("%d", SIM_OPAQUE_CONTENT));
     if (sim_is_in_list_circle(l)) /* 1984 P1 would convert the default type */
         json_object_set_new(out, "content-type", json_string("p2"));
     sim_deputies_put_options(w->plan, e, out);

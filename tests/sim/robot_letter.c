@@ -3,6 +3,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "cause.h"
+#include "convert.h"
+#include "list_circle.h"
 #include "mts/amend.h"
 #include "p1/p1_in.h"
 #include "p1/p1_out.h"
@@ -66,6 +68,8 @@ static void put_stored(const struct writing *w, struct buf *out)
 {
     const struct sim_entry *e = w->letter->entry;
     const bool probe = sim_get(e, "probe") != 0;
+    const bool is_opaque =
+        sim_has_converters(w->robot->world->plan) && !sim_is_in_list_circle(w->letter);
     const struct mts_submission s = {
         .kind = probe ? MTS_PROBE : MTS_MESSAGE,
         .own = &w->own,
@@ -75,7 +79,8 @@ static void put_stored(const struct writing *w, struct buf *out)
         .originator = &w->originator,
         .recipients = w->recipient,
         .recipient_count = e->to_count,
-        .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = MTS_CONTENT_P2},
+        .content_type = {.which = MTS_CONTENT_BUILT_IN,
+                         .built_in = is_opaque ? SIM_OPAQUE_CONTENT : MTS_CONTENT_P2},
         .content_identifier = slice_str(w->content_id),
         .correlator = sim_get(e, "correlator") ? SLICE_LIT("mine") : SLICE_NONE,
         .priority = (enum mts_priority)(sim_get(e, "priority") % 3),
@@ -377,8 +382,20 @@ static void take_recipient(struct reading *r, const struct mts_recipient *one)
         note(r, one->number, (struct sim_taken){.delivered = true});
 }
 
+static bool is_encoding_test(const struct mts_envelope *env)
+{
+    const struct or_personal_name *to =
+        BER_ITEM(env->recipients, struct mts_recipient, 0)->name.address.standard.personal_name;
+
+    return to && slice_eq(to->surname, SLICE_LIT("x400d-encoding-test"));
+}
+
 static void read_message(struct reading *r, const struct mts_envelope *env)
 {
+    if (is_encoding_test(env)) {
+        sim_robot_answer_test(r->robot, &r->apdu, &r->arena);
+        return;
+    }
     find_letter(r, &env->identifier, env->content_identifier);
     if (!r->letter)
         return;

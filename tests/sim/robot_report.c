@@ -211,7 +211,9 @@ static void note_report(const struct reporting *r, const struct due_report *due,
     buf_free(&printed);
 }
 
-static void post_report(const struct reporting *r, const struct due_report *due)
+/* Returns false if no report was requested. */
+static bool post_result(const struct reporting *r, const struct mts_apdu *subject,
+                        enum result result, struct mts_identifier *id)
 {
     struct sim_robot *robot = r->robot;
     const int64_t now_ms = robot->io->ops->wall(robot->io);
@@ -219,24 +221,41 @@ static void post_report(const struct reporting *r, const struct due_report *due)
     const struct mts_passage passage = {
         .own = &own, .arrival_ms = now_ms, .deferred_ms = MTS_NO_TIME};
     const struct p1_relay relay = sim_robot_relay(robot, &passage);
-    const struct mts_outcome outcome = outcome_of(due->row->result, now_ms);
-    struct mts_recipient one;
-    const struct mts_apdu subject = subject_of(r, due, &one);
+    const struct mts_outcome outcome = outcome_of(result, now_ms);
     struct mts_report_params params = {.own = &own,
                                        .now_ms = now_ms,
-                                       .subject = &subject,
+                                       .subject = subject,
                                        .subject_arrival_ms = now_ms,
                                        .outcomes = &outcome,
                                        .outcome_count = 1};
-    char local_id[32];
 
     if (!mts_report_due(&params, MTS_REPORT_JOINT))
-        return;
-    snprintf(local_id, sizeof(local_id), "%s.report.%u", robot->name, ++robot->reports);
-    params.identifier = (struct mts_identifier){.gdi = own.gdi, .local = slice_str(local_id)};
+        return false;
+    id->gdi = own.gdi;
+    id->local = slice_str(arena_printf(r->arena, "%s.report.%u", robot->name, ++robot->reports));
+    params.identifier = *id;
     if (p1_out_prefix(encode_report(r, &params), 0, &relay, &sim_robot_post(robot)->apdu))
         abort();
-    note_report(r, due, &params.identifier);
+    return true;
+}
+
+static void post_report(const struct reporting *r, const struct due_report *due)
+{
+    struct mts_recipient one;
+    const struct mts_apdu subject = subject_of(r, due, &one);
+    struct mts_identifier id = {.local = SLICE_NONE};
+
+    if (post_result(r, &subject, due->row->result, &id))
+        note_report(r, due, &id);
+}
+
+void sim_robot_answer_test(struct sim_robot *robot, const struct mts_apdu *test,
+                           struct arena *arena)
+{
+    struct mts_identifier id = {.local = SLICE_NONE};
+
+    sim_robot_say(robot, "bounces a test of its encoding");
+    post_result(&(struct reporting){robot, NULL, test, arena}, test, FAILED, &id);
 }
 
 /* ---- all reports on a message ---------------------------------------------------------------- */

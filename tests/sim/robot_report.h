@@ -23,6 +23,10 @@ enum { SIM_FIRST_REPORTED_USER = 9, SIM_LAST_REPORTED_USER = 19 };
 void sim_robot_report(struct sim_robot *robot, const struct sim_letter *letter,
                       const struct mts_apdu *message, struct arena *arena);
 
+/* Queues the non-delivery report on an MTA's test of the robot's encoding. */
+void sim_robot_answer_test(struct sim_robot *robot, const struct mts_apdu *test,
+                           struct arena *arena);
+
 /* Returns true if a robot's reports can name this address. */
 bool sim_robot_reports_on(int address);
 bool sim_robot_has_list(int address);

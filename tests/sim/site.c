@@ -6,6 +6,7 @@
 #include "deputies.h"
 #include "lists.h"
 #include "office.h"
+#include "operate.h"
 #include "pki.h"
 #include "returns.h"
 #include "rules.h"
@@ -266,10 +267,25 @@ static void put_gdi(const struct sim_plan *plan, int node, struct buf *out)
 /* It has the length of "explicit", which later takes its place in the text. */
 #define AUTO_FOR_NOW "'auto'  "
 
+static bool may_use_x410(const struct sim_plan *plan, const struct sim_entry *link)
+{
+    for (const struct sim_entry *e = plan->entry; e < plan->entry + plan->count; e++) {
+        if (e->kind == sim_kind_find("change") && sim_operate_changes(e, "conformance"))
+            return true;
+    }
+    return sim_get(link, "mode") % 3 == 1 || sim_get(link, "back") % 3 == 1;
+}
+
+/* Between nodes, X.410 mode has the setting. The two directions of a link may differ in their
+ * modes, and an answer over 1984 P1 would leave the mail waiting for an operator. */
 static const char *extensions_of(const struct sim_plan *plan, const struct sim_entry *e)
 {
     if (e->kind == sim_kind_find("robot") && sim_get(e, "told"))
         return sim_get(e, "told") == SIM_TOLD_AT_FIRST ? "explicit" : AUTO_FOR_NOW;
+    if (e->kind == sim_kind_find("robot") && sim_get(e, "pp"))
+        return "auto";
+    if (e->kind == sim_kind_find("link") && may_use_x410(plan, e))
+        return "all";
     return sim_get(sim_site_world(plan), "extensions") ? "auto" : "all";
 }
 

@@ -44,6 +44,13 @@ BREAKS = {
     'A connector keeps the source address that its partner has accepted': [],
     'Older connectors get the defaults of `body-parts` and `keep-order`': [],
     'Drop folders keep their order': [],
+    'Connectors convert relayed mail too': [
+        (part, 'convert-relayed') for part in ('classes', STORED)],
+    'In X.410 mode, mail with extensions waits for an unknown peer': [
+        *((part, 'guessed|without-extensions|tried-again-ms') for part in ('api', STORED)),
+        # The recorded store has no other alert about a connector.
+        ('json', r'guessed|without-extensions|connector list: \[\]\.attention'),
+        *((part, 'perhaps-discarded') for part in ('metrics', 'database'))],
     'A second copy of a gateway or of drop folders stays refused': [],
     'Tracking keeps 62 days': [('classes', 'tracking-retention/default')],
     'The mail API has new words for the delivery status': [

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What a store keeps about the encoding of extensions that its neighbours read. All three behave like PP:
 
-Oslo has shown its encoding, and Madrid has confirmed a message and discarded it. Release 0.3.0 also guessed
-encodings: its recording has a guess for Lisbon, and a copy of Madrid's message (the facts under "peers")."""
+Oslo has shown its encoding. In the recordings up to 0.8.0, Madrid has confirmed a message and discarded it.
+That of 0.3.0 also has a guess for Lisbon, and a copy of Madrid's message (the facts under "peers")."""
 import contextlib
 
 from harness.api import Api
@@ -68,8 +68,5 @@ def fill(mta):
                 '--member', there.user('otto'))
     with running(mta, 'oslo') as oslo:
         speak(mta, oslo, oslo.internal_trace())
-    with running(mta, 'madrid') as madrid:
-        send_with_extension(mta, 'madrid')
-        assert madrid.unread
     wait_for(lambda: not mta.ctl('associations'), 'the associations have ended')
     return learned(mta)

@@ -292,7 +292,5 @@ def opened(world, file, copied=False):
         mta.start()
         if is_dump != copied:
             wait_ready(mta)
-        if 'encodings' in was:  # The recorded metrics and listings include this alert.
-            wait_for(lambda: 'perhaps-discarded' in [m['rule'] for m in matters(mta)], "Madrid's alert")
         yield mta, was
         mta.stop()

@@ -170,19 +170,6 @@ static int add_entry(const struct submitter *submitter, struct draft *draft, con
     return status == EXIT_DONE ? check_forwarded(value, part) : status;
 }
 
-static void warn_of_recoding(const struct ua_form *form)
-{
-    for (size_t i = 0; i < form->message.part_count; i++) {
-        const struct ipm_new_part *part = &form->parts[i];
-
-        if (part->kind == IPM_PART_TEXT && ua_is_recodable(part->data))
-            complain(0,
-                     "warning: body part %zu is " UA_RECODABLE
-                     "; to prevent that, add --no-conversion",
-                     i + 1);
-    }
-}
-
 int draft_read_body(const struct submitter *submitter, struct draft *draft)
 {
     static const struct {
@@ -207,8 +194,6 @@ int draft_read_body(const struct submitter *submitter, struct draft *draft)
             if (strcmp(name, files[f].option) == 0)
                 status = add_file(draft, files[f].kind, value);
     }
-    if (status == EXIT_DONE && !args_option(args, "no-conversion"))
-        warn_of_recoding(&draft->form);
     return status;
 }
 

@@ -473,10 +473,6 @@ static const struct conf_attribute connector_attributes[] = {
            "\"iso-8859-15\", \"utf-8\", \"other\"]",
            NEXT, 0,
            "Character sets that the remote MTA accepts in general text, in addition to ASCII"),
-    A("convert-relayed", BOOL, 0, 0, "false", "", NEXT, 0,
-      "Also convert the body parts of relayed messages; false = convert only locally composed "
-      "messages",
-      .label = "Convert relayed messages"),
     CHOICE("downgrade-content", ENUM, downgrade_values, "\"auto\"", NEXT, 0,
            "Downgrade content type 22 (P22) to type 2 (P2); auto = only on associations that use "
            "1984 P1"),
@@ -505,9 +501,8 @@ static const struct conf_attribute connector_attributes[] = {
            "own domain"),
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
            "Which envelope extensions to send: all, or only critical ones. The value explicit "
-           "sends all in the nonstandard encoding of PP 6.0, an MTA from 1991. Set it for "
-           "partners that run PP, which otherwise rejects or silently discards mail. The value "
-           "auto sends all, and switches to that encoding once the partner uses it"),
+           "sends all in the nonstandard encoding of PP 6.0, an MTA from 1991. The value auto "
+           "sends all, in the encoding that the partner uses itself"),
     A("strip-bilateral", BOOL, 0, 0, "false", "", NEXT, 0, "Omit per-domain bilateral information",
       .label = "Strip bilateral information"),
     A("own-domain-beyond", BOOL, 0, 0, "false", "", LIVE, 0,

@@ -14,6 +14,7 @@ static bool makes_connections(const json_t *stack)
 static const struct conf_upgrade upgrades[] = {
     {"0.9", CONF_REMOVED, "gateway", "rewrite-senders", "true"},
     {"0.9", CONF_NEW_DEFAULT, "swim-gateway", "default-kind", "\"unspecified\""},
+    {"0.9", CONF_REMOVED, "connector", "convert-relayed", "true"},
     {"0.9", CONF_REMOVED, "server", "backup-routes", "\"equally-specific\""},
     {"0.9", CONF_NEW_DEFAULT, "stack", "connect-from", "\"system\"", makes_connections},
 };

@@ -111,7 +111,7 @@ static void remove_connector(struct connector *c)
     assert(!c->removed);
     c->removed = true;
     pause_forget(c);
-    mta_peer_forget(c->all->mta, c->queue, true);
+    mta_peer_forget(c->all->mta, c->queue);
     if (c->queue->ctx == c)
         mta_serve(c->queue, NULL, NULL);
     if (c->kind->remove)

@@ -370,6 +370,8 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
         x400_idle_association_lost(a, a->abort_why || ab->layer != STACK_LAYER_TRANSPORT, ab->text);
     if (a->out)
         x400_overtaking_end(a, true);
+    if (a->out && ab->by_peer && ab->layer == STACK_LAYER_RTSE && ab->reason == RT_ABORT_USER_ERROR)
+        mta_out_note_user_abort(a->out);
     if (a->out && (loss_by(a, ab) == X400_COMPLETED || !x400_resume_lost(a, ab, ab->text)))
         x400_send_lost(a, loss_by(a, ab), ab->text);
     note_abort_in_flow(a, ab);

@@ -2,8 +2,6 @@
 /* Describes the result and the progress of connection tests (ping.h) for the operator. */
 #include "connector/x400/ping.h"
 
-#include "mta/convert/extension_encoding.h"
-
 json_t *x400_ping_summary(const struct x400_ping *p, size_t sending)
 {
     const char *name = conf_str(p->profile.object, "remote-mta-name");
@@ -61,7 +59,7 @@ const char *x400_ping_warning(const struct x400_ping *p)
     if (p->lacks_source)
         return "This node does not have the connector's source address, so the test used another "
                "source address. Save the connector, and test it again.";
-    return p->ok ? mta_first_contact_warning(p->x->mta, p->profile.object) : NULL;
+    return NULL;
 }
 
 /* ---- progress -------------------------------------------------------------------------------- */

@@ -132,10 +132,9 @@ static void configure(struct connector *base, bool credentials_changed)
 
     if (!known.object)
         init_connector(c);
-    else if (conf_differs(known.object, base->object, "remote-mta-name"))
-        mta_peer_forget(mta, base->queue, true);
-    else if (conf_differs(known.object, base->object, "extensions"))
-        mta_peer_forget(mta, base->queue, false);
+    else if (conf_differs(known.object, base->object, "remote-mta-name") ||
+             conf_differs(known.object, base->object, "extensions"))
+        mta_peer_forget(mta, base->queue);
     x400_profile_load(&c->profile, mta_directory(mta), base->object, mta_server(mta),
                       mta_identity(mta));
     x400_profile_keep_addresses(&c->profile, &known);
@@ -159,8 +158,6 @@ static void renamed(struct connector *c, struct connector *successor)
 {
     LIST_FOR_SAFE(struct x400_assoc, a, &x400_connector_of(c)->associations, in_connector)
         a->done_with = true;
-    mta_flow_inherit(c->all->mta, &successor->queue->flows[MTA_WAY_UNCONFIRMED],
-                     &c->queue->flows[MTA_WAY_UNCONFIRMED]);
     if (!conf_differs(c->object, successor->object, "extensions"))
         mta_profile_inherit(c->all->mta, successor->queue, c->queue);
 }

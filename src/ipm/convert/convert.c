@@ -268,7 +268,7 @@ static int begin(struct ipm_conversion *c)
     int error = ipm_element_only(&c->elements, &object);
 
     if (error == X4_ENOMEM || error == X4_EIO ||
-        (error == X4_ELIMIT && ipm_refuses_any(&c->target)))
+        (error == X4_ELIMIT && ipm_refuses_any(&c->target) && !c->target.keeps_unconvertible))
         return error;
     if (error) /* the content is not one well-formed TLV */
         return X4_ESYNTAX;

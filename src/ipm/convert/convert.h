@@ -35,9 +35,13 @@ struct ipm_target {
     unsigned refused_sets;  /* general-text character sets, as a mask of 1 << enum charset */
     bool basic_only;        /* do not create extended body parts */
     bool to_1984;           /* existing extended parts are replaced too (to_1984.h) */
-    /* A part that cannot be converted, or a text that would lose characters, is treated as if the
-     * peer accepted it. With to_1984, it is then wrapped in MIME. */
+    /* A part that cannot be converted is treated as if the peer accepted it. With to_1984, it is
+     * then wrapped in MIME. */
     bool keeps_unconvertible;
+    /* A text that would get question marks is wrapped in MIME if the peer accepts IA5 text. XML,
+     * VDA records and UTF-16 keep their octets, as EDI interchanges always do. */
+    bool preserves_text;
+    bool keeps_octets; /* Every text is treated as an EDI interchange, so none is recoded. */
     /* Decode and transliterate text as release 0.2 did, so that a message queued by that release is
      * resent with the same octets. */
     bool first_edition;
@@ -65,6 +69,7 @@ enum ipm_obstacle {
     IPM_UNKNOWN_SET,
     IPM_NO_PLAIN_FILE,
     IPM_SIGNED,
+    IPM_NEEDS_RECODING, /* with keeps_octets */
 };
 
 struct ipm_converted {
@@ -73,6 +78,7 @@ struct ipm_converted {
     bool edited;            /* the conversion to type 2 changed more than BER lengths */
     bool converted;         /* a body part changed, other than from extended to basic form */
     bool adapted;           /* a body part changed because the peer rejects its type or charset */
+    bool wrapped;           /* a body part was wrapped in MIME */
     bool extended;          /* an extended body part was created, which requires content type 22 */
     /* Something was lost: characters, a file's name, the type of a part, or heading fields. */
     bool lost;

@@ -164,6 +164,18 @@ static int64_t registration_of(struct slice oid)
     return number;
 }
 
+static int predict_attachment(const struct ipm_target *target, struct ipm_converted *out)
+{
+    out->converted = out->adapted = true;
+    if (ipm_may_make(target, IPM_AS_FILE))
+        out->types.file = out->extended = true;
+    else if (ipm_may_make(target, IPM_AS_BILATERAL))
+        ipm_types_add_basic(&out->types, BER_CONTEXT(14));
+    else
+        return ipm_cannot_convert(out, IPM_NO_ATTACHMENT_ACCEPTED);
+    return X4_OK;
+}
+
 /* A text in ASCII is expected to get the plainest form that the peer accepts, and any other text
  * the richest. */
 static int predict_text(const struct ipm_target *target, enum charset set,
@@ -172,6 +184,9 @@ static int predict_text(const struct ipm_target *target, enum charset set,
     struct ipm_text_form forms[IPM_TEXT_FORMS], to;
     const size_t count = ipm_text_forms(target, forms);
 
+    if (target->keeps_octets && set != CHARSET_ASCII)
+        return predict_attachment(target, out) ? ipm_cannot_convert(out, IPM_NEEDS_RECODING)
+                                               : X4_OK;
     if (set == CHARSET_NONE && target->keeps_unconvertible)
         set = CHARSET_UTF8; /* The text will be wrapped, so the peer gets some text part. */
     if (!count || set == CHARSET_NONE)
@@ -186,14 +201,12 @@ static int predict_text(const struct ipm_target *target, enum charset set,
 
 static int predict_file(const struct ipm_target *target, struct ipm_converted *out)
 {
-    out->types.file = !(target->refused_forms & IPM_AS_FILE);
-    if (out->types.file)
+    if (!(target->refused_forms & IPM_AS_FILE)) {
+        out->types.file = true;
         return X4_OK;
-    out->converted = out->adapted = out->lost = true;
-    ipm_types_add_basic(&out->types, BER_CONTEXT(14));
-    return ipm_may_make(target, IPM_AS_BILATERAL)
-               ? X4_OK
-               : ipm_cannot_convert(out, IPM_NO_ATTACHMENT_ACCEPTED);
+    }
+    out->lost = true;
+    return predict_attachment(target, out);
 }
 
 static int predict_extended(const struct ber_list *oids, const struct ipm_target *target,

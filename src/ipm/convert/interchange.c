@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Moves an EDI interchange (business data in EDIFACT or X12) that came as a text into a kind of
- * body part that the peer accepts.
+ * body part that the peer accepts. Other data that programs read, such as XML, takes the same path.
  *
  * Unlike a text for people, an interchange must keep its octets: the usual substitute for a missing
  * character, '?', is EDIFACT's release character and would change the data. So it goes as a text if
@@ -8,7 +8,9 @@
  * because the MTA's other work waits during each step. */
 #include "ipm/convert/internal.h"
 
+#include "ipm/open/declared_encoding.h"
 #include "ipm/open/interchange.h"
+#include "ipm/open/vda.h"
 #include "ipm/source/filter.h"
 #include "text/iso2022.h"
 
@@ -63,11 +65,13 @@ static bool choose_text(const struct ipm_target *target, struct survey s, enum c
     return false;
 }
 
-static int open_attachment(struct ipm_conversion *c, uint64_t len, struct ipm_frame *frame)
+static int open_attachment(struct ipm_conversion *c, const struct ipm_repacking *r,
+                           struct ipm_frame *frame)
 {
-    struct slice name = SLICE_LIT("interchange.edi");
-    struct ipm_file_attributes attributes = {.pathname = {.which = 1, .names = {&name, 1}},
-                                             .object_size = {.which = 2, .octets = (int64_t)len}};
+    struct slice name = r->head.is_one ? SLICE_LIT("interchange.edi") : SLICE_LIT("data.txt");
+    struct ipm_file_attributes attributes = {
+        .pathname = {.which = 1, .names = {&name, 1}},
+        .object_size = {.which = 2, .octets = (int64_t)r->octets.len}};
 
     if (ipm_may_make(&c->target, IPM_AS_FILE)) {
         ipm_frame_file(frame, (struct ipm_file_parameters){.file_attributes = &attributes});
@@ -76,7 +80,8 @@ static int open_attachment(struct ipm_conversion *c, uint64_t len, struct ipm_fr
         ipm_frame_open(frame, BER_CONTEXT(14), false);
         ipm_types_add_basic(&c->result->types, BER_CONTEXT(14));
     } else {
-        return ipm_cannot_convert(c->result, IPM_NO_ATTACHMENT_ACCEPTED);
+        return ipm_cannot_convert(c->result, c->target.keeps_octets ? IPM_NEEDS_RECODING
+                                                                    : IPM_NO_ATTACHMENT_ACCEPTED);
     }
     return X4_OK;
 }
@@ -91,7 +96,7 @@ static int put_part(struct ipm_conversion *c, const struct ipm_repacking *r)
         ipm_types_add_text(&c->result->types, form);
         c->result->extended |= form.form == IPM_AS_GENERAL_TEXT;
     } else {
-        const int error = open_attachment(c, r->octets.len, &frame);
+        const int error = open_attachment(c, r, &frame);
 
         if (error)
             return error;
@@ -129,7 +134,8 @@ static int end_reading(struct ipm_conversion *c, struct ipm_repacking *r)
         return X4_OK;
     }
     way = ipm_verbatim_method(r->head, r->is_general, &decoder->report);
-    if (way == IPM_VERBATIM_AS_SENT)
+    /* In UTF-16, the octets of ESC, SO and SI are halves of ordinary characters. */
+    if (way == IPM_VERBATIM_AS_SENT || r->head.wide_charset)
         return begin_survey(c, r, true);
     text_decoder_rewind(decoder);
     ipm_pieces_init(&r->rewritten, &r->octets, c->arena);
@@ -163,15 +169,46 @@ static int join_pages(struct ipm_conversion *c, const struct ipm_located *x,
     return error ? error : ipm_interchange_head(&r->octets, &r->head);
 }
 
+/* A parser obeys the declaration of XML, and finds the fields of a VDA record by their columns. */
+static int find_xml_or_vda(struct ipm_conversion *c, const struct ipm_source *text, size_t lead,
+                           bool *found)
+{
+    struct ipm_declared_encoding declared;
+    struct ipm_source records;
+    enum edi_verdict vda = EDI_OTHER;
+    int error = ipm_declared_encoding(text, &declared);
+
+    if (!error)
+        error = ipm_source_run(text, lead, text->len - lead, c->arena, &records);
+    if (!error)
+        error = vda_check(&records, &vda);
+    *found = declared.is_xml || vda != EDI_OTHER;
+    return error;
+}
+
+/* Returns X4_ENOTFOUND if the text may be recoded. */
+static int find_data(struct ipm_conversion *c, const struct ipm_source *text,
+                     struct ipm_interchange_head *head)
+{
+    int error = ipm_interchange_head(text, head);
+    bool is_data = head->is_one || c->target.keeps_octets;
+
+    if (!error && !is_data && c->target.preserves_text) {
+        error = find_xml_or_vda(c, text, head->lead, &is_data);
+        is_data |= head->wide_charset != NULL;
+    }
+    return error || is_data ? error : X4_ENOTFOUND;
+}
+
 int ipm_interchange_begin(struct ipm_conversion *c, const struct ipm_located *x,
                           const struct ipm_source *text, const struct text_decoder *decoder)
 {
     struct ipm_interchange_head head;
     struct ipm_repacking *r;
-    const int error = ipm_interchange_head(text, &head);
+    const int error = find_data(c, text, &head);
 
-    if (error || !head.is_one)
-        return error ? error : X4_ENOTFOUND;
+    if (error)
+        return error;
     r = arena_alloc(c->arena, sizeof(*r));
     if (!r)
         return X4_ENOMEM;

@@ -66,13 +66,15 @@ int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
 int ipm_text_step(struct ipm_conversion *c);
 /* The equivalents of ipm_text_begin() and ipm_text_step() for an EDI interchange, using
  * c->interchange. text holds the octets of the body part, and decoder is a fresh decoder for them.
- * X4_ENOTFOUND means that the text is not an interchange. */
+ * X4_ENOTFOUND means that the text is meant for people, and may be recoded. */
 int ipm_interchange_begin(struct ipm_conversion *c, const struct ipm_located *x,
                           const struct ipm_source *text, const struct text_decoder *decoder);
 int ipm_interchange_step(struct ipm_conversion *c);
 int ipm_file_to_bilateral(struct ipm_conversion *c, const struct ipm_located *x);
 int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x);
 int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x);
+/* Appends a text body part as IA5 text, with MIME headers unless the text is ASCII. */
+int ipm_wrap_text(struct ipm_conversion *c, const struct ipm_located *x);
 /* Appends a text body part with the RFC 822 header fields that were carried in a heading. */
 void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields);
 /* Appends a text body part with the pending security marking (c->unwritten), if there is one. */

@@ -18,6 +18,7 @@ struct recoder {
 _Static_assert(sizeof(struct recoder) <= IPM_FILTER_STATE_MAX, "a block keeps this state");
 
 struct ipm_recoding {
+    struct ipm_located part;
     struct ipm_source octets; /* of the old text */
     uint64_t at;
     struct recoder recoder;
@@ -78,6 +79,25 @@ static struct spelling_cost cost_in(const struct ipm_conversion *c, enum charset
     return spelling_cost_in(c->census, set);
 }
 
+/* An operator who restricts the body parts has accepted substitutes, but not question marks. No
+ * wrapping brings back the characters that could not be decoded. */
+static bool is_better_wrapped(const struct ipm_conversion *c, struct spelling_cost least)
+{
+    const uint64_t at_stake = c->target.keeps_unconvertible ? least.lost : least.unwritten;
+
+    return c->target.preserves_text && ipm_may_make(&c->target, IPM_AS_IA5) &&
+           at_stake > cost_in(c, CHARSET_UTF8).lost;
+}
+
+static int wrap(struct ipm_conversion *c)
+{
+    const int error = ipm_wrap_text(c, &c->text->part);
+
+    c->text = NULL;
+    return error == X4_EUNSUPP ? ipm_cannot_convert(c->result, IPM_UNKNOWN_SET) : error;
+}
+
+/* Clears c->text if the text has been wrapped instead. */
 static int choose(struct ipm_conversion *c)
 {
     struct ipm_text_form forms[IPM_TEXT_FORMS];
@@ -94,9 +114,11 @@ static int choose(struct ipm_conversion *c)
             c->text->to = forms[i];
         }
     }
+    if (is_better_wrapped(c, least))
+        return wrap(c);
     /* A text in a set such as a Japanese one is better not delivered at all than delivered as
      * question marks. */
-    if (least.lost && (c->text->recoder.from.report.other_set || c->target.keeps_unconvertible))
+    if (least.lost && c->text->recoder.from.report.other_set)
         return ipm_cannot_convert(c->result, IPM_UNKNOWN_SET);
     if (c->text->to.form != IPM_AS_IA5)
         least.lost += spelling_switches(c->census);
@@ -130,7 +152,7 @@ int ipm_text_step(struct ipm_conversion *c)
         return X4_OK;
     }
     error = choose(c);
-    if (error)
+    if (error || !c->text)
         return error;
     t->at = 0;
     text_decoder_rewind(&t->recoder.from);
@@ -174,6 +196,7 @@ int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
         return ipm_cannot_convert(c->result, IPM_UNKNOWN_SET);
     if (c->target.first_edition)
         text_decoder_take_literally(&t->recoder.from);
+    t->part = *x;
     t->frame.out = c->out;
     c->text = t;
     begin_census(c);

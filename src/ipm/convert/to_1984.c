@@ -85,7 +85,7 @@ static int put_base64(struct ipm_conversion *c, struct slice type, uint64_t from
     ipm_pieces_put(c->out, SLICE_LIT("\r\nContent-transfer-encoding: base64\r\n\r\n"));
     ipm_pieces_base64(c->out, from, len);
     ipm_frame_close(&frame);
-    c->result->converted = c->result->lost = true;
+    c->result->converted = c->result->wrapped = c->result->lost = true;
     return c->out->error;
 }
 
@@ -147,7 +147,7 @@ static int put_quoted(struct ipm_conversion *c, struct slice octets, const char 
     buf_text(&text, "\r\nContent-transfer-encoding: quoted-printable\r\n\r\n");
     put_quoted_printable(octets, exact, &text);
     put_text(c, buf_view(&text));
-    c->result->converted = c->result->lost = true;
+    c->result->converted = c->result->wrapped = c->result->lost = true;
     if (text.error)
         c->out->error = X4_ENOMEM;
     buf_free(&text);
@@ -222,7 +222,7 @@ static int put_first_edition_text(struct ipm_conversion *c, const struct ipm_loc
     return c->out->error;
 }
 
-static int put_general_text(struct ipm_conversion *c, const struct ipm_located *x)
+int ipm_wrap_text(struct ipm_conversion *c, const struct ipm_located *x)
 {
     struct ipm_opened_part part;
     struct ipm_verbatim data;
@@ -341,7 +341,7 @@ int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x)
     if (basic)
         return put_basic(c, x, basic);
     if (x->type == IPM_EXT_GENERAL_TEXT)
-        return put_general_text(c, x);
+        return ipm_wrap_text(c, x);
     if (x->type == IPM_EXT_FILE_TRANSFER)
         return put_file(c, x);
     return put_any_part(c, &x->part, x->data.oid);

@@ -81,8 +81,6 @@ const struct rule policy_rules[] = {
         ALERT_CRITICAL, AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_STOPPED},
     {"restored", EACH_INCIDENT, lost_by_restore,
         ALERT_CRITICAL, AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_STOPPED},
-    {"perhaps-discarded", EACH_CONNECTOR, perhaps_discarded,
-        ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LOOK, DESPITE_MAINTENANCE},
     {"report-overdue", ONCE, report_overdue,
         ALERT_WARNING,  AT_ONCE,     BY_ACK,       UNDIRECTED, ATTENTION_LATE},
     {"quarantine", QUARANTINE, in_quarantine,

@@ -470,7 +470,7 @@ static void warn_of_impact(void *ctx)
     /* In the dry run of a removal, x400ctl takes any further text in "warnings" to mean that mail
      * is left behind, and refuses the removal. */
     if (!ch->dry_run || ch->changes->counts[DIRECTORY_REMOVED] == 0)
-        control_warn_of_older_peers(ch->task.c->p.mta, ch->changes, ch->warnings);
+        control_warn_of_older_peers(ch->changes, ch->warnings);
     continue_change(ch);
 }
 

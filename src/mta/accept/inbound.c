@@ -159,6 +159,7 @@ struct mta_in *mta_in_new(struct mta *mta, const struct mta_in_source *source)
         in->from_other_md = !mts_gdi_equal(source->gdi, &mta->settings->identity.gdi);
     in->association = source->association;
     in->queue = source->queue;
+    in->is_1984 = source->is_1984;
     return in;
 }
 
@@ -301,7 +302,7 @@ static void take_over(struct mta_in *in, struct mta_work *w)
     tell(in, w);
     if (!in->submission) {
         tell_mismatch(w);
-        mta_peer_learn(w, in->queue);
+        mta_peer_learn(w, in->queue, in->is_1984);
     }
     in->taken = true;
 }

@@ -13,6 +13,7 @@ struct mta_in_source {
     const struct mts_gdi *gdi; /* the peer's domain; NULL: unknown, taken for another one */
     uint32_t association;      /* for the log */
     struct mta_queue *queue;   /* of the connector; NULL: do not learn from this peer */
+    bool is_1984;              /* The association uses 1984 P1. */
 };
 
 /* Begins to receive one APDU. NULL: out of memory, or the disk has no room (mta_has_room()). */
@@ -42,7 +43,7 @@ void mta_in_user(struct mta_in *in, const char *user);
  * lost a claim. An error ends the submission, X4_EEXIST as X4_EBUSY. */
 typedef int mta_record_fn(void *ctx, struct store_txn *txn);
 void mta_in_record(struct mta_in *in, mta_record_fn *record, void *ctx);
-/* Submission: the content was composed for it, so each peer may get the body parts it takes. */
+/* Submission: the content was composed for it. Needed beside 0.8, which converts no other mail. */
 void mta_in_composed(struct mta_in *in);
 /* Submission: octets of the content, in order. */
 void mta_in_content(struct mta_in *in, struct slice octets);

@@ -16,6 +16,7 @@ struct mta_in {
     struct mta *mta;
     char *source; /* connector DN; "" for a local submission */
     bool from_other_md;
+    bool is_1984;
     bool submission;
     bool composed;
     struct buf envelope;   /* encoded envelope of a submission */

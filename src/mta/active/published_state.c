@@ -107,8 +107,10 @@ void mta_queue_announce_profile(struct store_txn *txn, const struct mta_queue *q
 void mta_queue_learn_profile(struct mta_queue *q, int64_t traits)
 {
     const bool had_told = q->ownership.known_profile == packed_profile(q);
+    const enum mta_reads before = q->profile.reads;
 
     mta_profile_merge(&q->profile, traits);
+    mta_profile_follow_encoding(q, before);
     if (had_told)
         q->ownership.known_profile = packed_profile(q);
 }

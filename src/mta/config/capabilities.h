@@ -13,10 +13,9 @@ struct mta_capabilities {
     enum mta_downgrade downgrade;
     unsigned refused_forms, refused_sets; /* as in struct ipm_target */
     bool keeps_unconvertible;             /* likewise */
-    /* if false, refused_forms and refused_sets apply only to mail that was composed here */
-    bool convert_relayed;
-    bool learns_encoding; /* The encoding of extensions is not configured. */
-    bool first_edition;   /* convert as release 0.2 did; set only for items that it queued */
+    bool preserves_text, keeps_octets;    /* likewise; set only in the rules of an item */
+    bool learns_encoding;                 /* The encoding of extensions is not configured. */
+    bool first_edition; /* convert as release 0.2 did; set only for items that it queued */
 };
 
 static inline bool mta_downgrades(enum mta_downgrade downgrade, bool p1_of_1984)

@@ -287,22 +287,33 @@ static bool is_protected(const struct mts_envelope *env)
     return has_protection(&env->extensions);
 }
 
-/* Returns why the copy cannot be made, or NULL. If only the content type has to change, a content
- * that cannot be read goes as it is. */
+static bool changes_octets(const struct mta_content *c)
+{
+    return c->target.keeps_octets ? c->made.wrapped : c->made.converted;
+}
+
+/* Returns why the copy cannot be made, or NULL. A content that cannot be read goes as it is, unless
+ * the operator has restricted the peer's body parts. */
 static const struct refusal *find_refusal(const struct mta_content *c,
                                           const struct mts_envelope *env)
 {
     const struct ipm_converted *made = &c->made;
+    const bool is_restricted = ipm_refuses_any(&c->target) && !c->target.keeps_unconvertible;
+    const bool is_opaque = !c->conversion && is_protected(env);
 
+    if (c->result == X4_EUNSUPP && made->obstacle == IPM_NEEDS_RECODING)
+        return &conversion_prohibited[true];
     if (c->result == X4_EUNSUPP)
         return &obstacles[made->obstacle];
-    if (c->result == X4_ELIMIT)
-        return ipm_refuses_any(&c->target) ? &too_complex : &obstacles[IPM_NO_1984_FORM];
+    if (c->result == X4_ELIMIT && is_restricted)
+        return &too_complex;
+    if (c->result == X4_ELIMIT && (c->target.to_1984 || c->target.dropped.rank))
+        return &obstacles[IPM_NO_1984_FORM];
     if (c->result)
-        return ipm_refuses_any(&c->target) ? &malformed : NULL;
-    if (made->converted && ber_bit(&env->indicators, MTS_IMPLICIT_CONVERSION_PROHIBITED))
+        return is_restricted ? &malformed : NULL;
+    if (changes_octets(c) && ber_bit(&env->indicators, MTS_IMPLICIT_CONVERSION_PROHIBITED))
         return &conversion_prohibited[made->adapted];
-    if (made->adapted && is_protected(env))
+    if (made->adapted && (c->sealed || is_opaque))
         return &obstacles[IPM_SIGNED];
     if (made->edited && c->sealed)
         return &signed_as_22;
@@ -383,6 +394,8 @@ static bool find_target(const struct mta_work *w, const struct mta_peer *peer,
     *out = (struct ipm_target){.refused_forms = capabilities.refused_forms,
                                .refused_sets = capabilities.refused_sets,
                                .keeps_unconvertible = capabilities.keeps_unconvertible,
+                               .preserves_text = capabilities.preserves_text,
+                               .keeps_octets = capabilities.keeps_octets,
                                .first_edition = capabilities.first_edition,
                                .basic_only = peer->to_p2,
                                .to_1984 = peer->to_p2 && type->built_in == MTS_CONTENT_P22};

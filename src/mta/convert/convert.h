@@ -43,12 +43,10 @@ struct mta_peer {
 };
 
 /* Updates a peer's profile from an object that the peer has sent. `queue` is the queue of the
- * peer's connector, or NULL. */
-void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue);
-/* Resets the peer's profile, because the connector was removed or may now lead to another MTA.
- * is_gone means that it certainly no longer leads to this peer; suspected message losses are then
- * cleared too. */
-void mta_peer_forget(struct mta *mta, struct mta_queue *queue, bool is_gone);
+ * peer's connector, or NULL. is_1984 says that the association used 1984 P1. */
+void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue, bool is_1984);
+/* Resets the peer's profile, because the connector was removed or may now lead to another MTA. */
+void mta_peer_forget(struct mta *mta, struct mta_queue *queue);
 /* Updates the peer's traits in the queue item, if they have changed since the item was stored.
  * Returns true if this changes the outbound copy; the item must then be stored before any octet is
  * sent. */

@@ -22,11 +22,12 @@ enum {
     FORM_KNOWN = 1 << 7,
 };
 
-void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
+void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue, bool is_1984)
 {
     if (!queue)
         return;
-    mta_encoding_learn(w, queue);
+    if (!is_1984)
+        mta_encoding_learn(w, queue);
     /* If a neighbour is in our domain, the trace that it sends ends with our domain (R2.5). */
     if (mts_apdu_trace(&w->apdu)->count > 0) {
         queue->profile.heard = true;
@@ -38,14 +39,12 @@ void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue)
         w->mta->node.ops->announce_profile(w->txn, queue);
 }
 
-void mta_peer_forget(struct mta *mta, struct mta_queue *queue, bool is_gone)
+void mta_peer_forget(struct mta *mta, struct mta_queue *queue)
 {
     /* In a cluster another node may have stored the profile, so force a write. */
     queue->profile = (struct mta_peer_profile){
         .stored = mta->node.ops->shares_queues ? -1 : queue->profile.stored};
     mta_profile_save(mta, queue);
-    if (!mta_encoding_review(mta, queue) && is_gone)
-        mta_encoding_end_suspicion(mta, queue);
 }
 
 /* ---- traits ---------------------------------------------------------------------------------- */
@@ -192,6 +191,8 @@ struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work 
     if (w->kind == STORE_REPORT && is_unproved(peer, traits) &&
         mta_is_own_plain_report(w, &adapted))
         adapted.extensions = P1_EXTENSIONS_CRITICAL; /* This leaves out the reporting MTA's name. */
+    if (mta_is_encoding_test(w))
+        adapted.extensions = P1_EXTENSIONS_CRITICAL; /* It has none that are critical. */
     if (adapted.extensions == P1_EXTENSIONS_ALL && mta_has_explicit_tags(w, adapted.internal_trace))
         /* PP's non-standard explicit tags are not relayed. */
         adapted.extensions = P1_EXTENSIONS_STANDARD;

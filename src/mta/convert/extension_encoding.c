@@ -4,7 +4,6 @@
 #include "mta/convert/extension_encoding.h"
 
 #include "mta/config/identifiers.h"
-#include "mta/config/next_hop.h"
 #include "mta/work/work.h"
 
 /* ---- the extensions of an object ------------------------------------------------------------- */
@@ -153,86 +152,12 @@ enum mta_encoding_risk mta_encoding_risk(const struct mta_work *w, const struct 
     return peer->confirms_unread ? MTA_RISKS_DISCARD : MTA_RISKS_ABORT;
 }
 
-/* A bind does not show whether the peer is PP, and in X.410 mode no failed transfer will either. */
-const char *mta_first_contact_warning(const struct mta *mta, const struct conf_object *connector)
+void mta_encoding_taken(struct mta *mta, struct mta_queue *queue, enum mta_encoding_risk risk)
 {
-    const struct conf_object *saved = directory_find(mta_directory(mta), connector->dn);
-    const struct mta_queue *queue = mta_find_queue(mta, connector->dn);
-    const bool keeps_profile = saved && !conf_differs(saved, connector, "remote-mta-name") &&
-                               !conf_differs(saved, connector, "extensions");
-
-    if (conf_enum(connector, "conformance") != CONF_1988_X410 ||
-        conf_enum(connector, "extensions") != CONF_EXTENSIONS_AUTO)
-        return NULL;
-    if (keeps_profile && queue && queue->profile.reads != MTA_READS_UNKNOWN)
-        return NULL;
-    return "In X.410 mode, the MTA software PP silently discards mail with standard extensions. "
-           "Before you send mail, set extensions to explicit if the peer is PP, and to all if it "
-           "is not.";
-}
-
-void mta_encoding_taken(struct mta *mta, struct mta_queue *queue, enum mta_encoding_risk risk,
-                        const char *mts_id)
-{
-    if (risk == MTA_RISKS_DISCARD) {
-        struct mta_flow *flow = &queue->flows[MTA_WAY_UNCONFIRMED];
-
-        mta_flow_failed(mta, flow, flow->flow.failures ? flow->stage : MTA_STAGE_TRANSFER, mts_id);
-        LOG_EVENT(mta->log, mta_wall(mta), EVENT_PERHAPS_DISCARDED, EV_STR("connector", queue->dn),
-                  EV_STR("mts-id", mts_id));
-    } else if (risk == MTA_RISKS_ABORT && queue->profile.reads == MTA_READS_UNKNOWN) {
+    if (risk == MTA_RISKS_ABORT && queue->profile.reads == MTA_READS_UNKNOWN) {
         queue->profile.reads = MTA_READS_ALL;
         mta_profile_save(mta, queue);
     }
-}
-
-/* ---- whether confirmed copies were discarded ------------------------------------------------- */
-
-void mta_encoding_confirm_loss(struct mta *mta, struct mta_queue *queue)
-{
-    struct mta_flow *flow = &queue->flows[MTA_WAY_UNCONFIRMED];
-    const int64_t copies = flow->flow.failures;
-
-    if (flow->stage == MTA_STAGE_DISCARDED)
-        return;
-    mta_flow_failed(mta, flow, MTA_STAGE_DISCARDED, flow->flow.why);
-    if (copies)
-        flow->flow.failures = copies; /* These copies have already been counted. */
-    LOG_EVENT(mta->log, mta_wall(mta), EVENT_PERHAPS_UNREAD, EV_STR("connector", queue->dn));
-    /* Housekeeping updates the tracking records of the lost copies. */
-    mta_housekeeping_by(mta, mta_wall(mta));
-}
-
-static bool has_unproved_copies(const struct mta_flow *flow)
-{
-    return flow->flow.failures || flow->flow.failed_ms > flow->flow.succeeded_ms;
-}
-
-void mta_encoding_end_suspicion(struct mta *mta, struct mta_queue *queue)
-{
-    struct mta_flow *flow = &queue->flows[MTA_WAY_UNCONFIRMED];
-
-    if (has_unproved_copies(flow) && flow->stage != MTA_STAGE_DISCARDED)
-        mta_flow_succeeded(mta, flow, MTA_STAGE_TRANSFER);
-}
-
-bool mta_encoding_review(struct mta *mta, struct mta_queue *queue)
-{
-    const struct mta_flow *flow = &queue->flows[MTA_WAY_UNCONFIRMED];
-    enum mta_reads reads = queue->profile.reads;
-    struct mta_next_hop hop;
-
-    if (!has_unproved_copies(flow) || !mta_describe_next_hop(mta, queue->dn, &hop))
-        return false;
-    if (hop.extensions == CONF_EXTENSIONS_EXPLICIT)
-        reads = MTA_READS_EXPLICIT;
-    else if (hop.extensions == CONF_EXTENSIONS_ALL)
-        reads = MTA_READS_ALL;
-    if (reads == MTA_READS_ALL)
-        mta_encoding_end_suspicion(mta, queue);
-    if (reads == MTA_READS_EXPLICIT && flow->flow.failures)
-        mta_encoding_confirm_loss(mta, queue);
-    return reads == MTA_READS_EXPLICIT;
 }
 
 /* ---- what the peer writes -------------------------------------------------------------------- */
@@ -240,9 +165,8 @@ bool mta_encoding_review(struct mta *mta, struct mta_queue *queue)
 /* Returns true if the whole internal trace was written in the peer's domain, in which case the peer
  * encoded it last. Several MTA names may mean several MTAs, or a single PP, which uses several
  * names for its own mail. is_strict requires a single name. */
-static bool is_written_in(const struct mta_work *w, const struct mts_gdi *domain, bool is_strict)
+static bool is_written_in(const struct ber_list trace, const struct mts_gdi *domain, bool is_strict)
 {
-    const struct ber_list trace = mts_internal_trace(mts_apdu_extensions(&w->apdu), w->arena, NULL);
     const struct mts_trace_element *steps = trace.items;
 
     for (size_t i = 0; i < trace.count; i++) {
@@ -251,7 +175,7 @@ static bool is_written_in(const struct mta_work *w, const struct mts_gdi *domain
         if (is_strict && !slice_eq_nocase(steps[i].mta_name, steps[0].mta_name))
             return false;
     }
-    return trace.count > 0;
+    return true;
 }
 
 static unsigned expected_encoding(enum mta_reads reads)
@@ -272,15 +196,19 @@ static unsigned written_by_peer(const struct mta_work *w, enum mta_reads known)
     const struct mts_extension *internal =
         mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION);
     const struct mts_gdi *domain;
+    struct ber_list steps;
 
     if (!trace->count)
         return 0;
     if (internal && encoding_of(internal, true) == expected_encoding(known))
         return 0; /* the usual case, in which the trace need not be decoded */
     domain = &BER_ITEM(*trace, struct mts_trace_element, trace->count - 1)->gdi;
-    if (internal)
-        return is_written_in(w, domain, known != MTA_READS_UNKNOWN) ? encoding_of(internal, true)
-                                                                    : 0;
+    steps = mts_internal_trace(extensions, w->arena, NULL);
+    /* PP can be configured to leave its internal trace empty, which counts as none. */
+    if (steps.count)
+        return is_written_in(steps, domain, known != MTA_READS_UNKNOWN)
+                   ? encoding_of(internal, true)
+                   : 0;
     /* Without an internal trace, the object may have come from another MTA in the peer's domain.
      * Such weak evidence must not override proof that the peer supports the X.411 encoding. */
     if (known == MTA_READS_ALL || !stayed_in(trace, domain))
@@ -289,40 +217,44 @@ static unsigned written_by_peer(const struct mta_work *w, enum mta_reads known)
                                    : encodings_of_object(&w->apdu, NULL, true);
 }
 
+/* PP adds its internal trace, with its tag, to every object that it sends over 1988 P1. */
+static bool cannot_come_from_pp(const struct mta_work *w)
+{
+    return mts_apdu_trace(&w->apdu)->count &&
+           !(encodings_of_object(&w->apdu, NULL, true) & MTA_CARRIES_EXPLICIT);
+}
+
 void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue)
 {
     struct mta_peer_profile *profile = &queue->profile;
     const enum mta_reads before = profile->reads;
     const unsigned written = written_by_peer(w, before);
 
-    if (!written)
-        return;
-    profile->reads = written & MTA_CARRIES_STANDARD ? MTA_READS_ALL : MTA_READS_EXPLICIT;
-    if (profile->reads == before)
-        return;
-    (void)mta_encoding_review(w->mta, queue);
-    if (before == MTA_READS_EXPLICIT || profile->reads == MTA_READS_EXPLICIT)
-        mta_profile_retry_failed(queue);
+    if (written)
+        profile->reads = written & MTA_CARRIES_STANDARD ? MTA_READS_ALL : MTA_READS_EXPLICIT;
+    else if (before == MTA_READS_UNKNOWN && cannot_come_from_pp(w))
+        profile->reads = MTA_READS_ALL;
+    mta_profile_follow_encoding(queue, before);
 }
 
-/* ---- the probes of release 0.3 --------------------------------------------------------------- */
+/* ---- test messages --------------------------------------------------------------------------- */
 
-static bool is_probe_identifier(const struct mta *mta, const struct mts_identifier *id)
+static bool is_test_identifier(const struct mta *mta, const struct mts_identifier *id)
 {
     /* Unambiguous, because users cannot choose MTS identifiers. */
-    const struct slice suffix = SLICE_LIT(".enc");
+    const struct slice suffix = SLICE_LIT(MTA_ENCODING_TEST_SUFFIX);
 
     return id->local.len > suffix.len &&
            slice_eq(slice_from(id->local, id->local.len - suffix.len), suffix) &&
            mta_is_own_identifier(mta, id);
 }
 
-bool mta_is_encoding_probe(const struct mta_work *w)
+bool mta_is_encoding_test(const struct mta_work *w)
 {
-    return w->kind == STORE_PROBE && is_probe_identifier(w->mta, &w->apdu.probe.identifier);
+    return w->kind != STORE_REPORT && is_test_identifier(w->mta, mts_apdu_identifier(&w->apdu));
 }
 
-bool mta_is_encoding_probe_report(const struct mta_work *w)
+bool mta_is_encoding_test_report(const struct mta_work *w)
 {
-    return w->kind == STORE_REPORT && is_probe_identifier(w->mta, &w->apdu.report.content.subject);
+    return w->kind == STORE_REPORT && is_test_identifier(w->mta, &w->apdu.report.content.subject);
 }

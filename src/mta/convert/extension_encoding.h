@@ -2,8 +2,8 @@
 /* Implements "extensions: auto". The MTA software PP 6.0 encodes the type of an extension with an
  * explicit tag, which X.411 does not allow, and cannot decode any other form. That form is used
  * only for a peer that has generated it itself. Nothing is concluded from a rejected transfer,
- * because it never carries a reason; if the encoding may be the cause, this is reported to the
- * operator. */
+ * because it never carries a reason. While the encoding is unknown, send/encoding_test.c keeps the
+ * copies at risk in the queue, and makes the peer send something. */
 #pragma once
 
 #include "mta/convert/convert.h"
@@ -32,28 +32,13 @@ enum mta_encoding_risk {
 };
 /* Assesses the outbound copy of the work's item. `peer` is the result of mta_peer_for(). */
 enum mta_encoding_risk mta_encoding_risk(const struct mta_work *w, const struct mta_peer *peer);
-/* Returns a warning for the operator if a connector's mail would have MTA_RISKS_DISCARD, or else
- * NULL. The connector need not have been saved yet. */
-const char *mta_first_contact_warning(const struct mta *mta, const struct conf_object *connector);
-/* Updates the peer's profile after a confirmed transfer, or logs a warning if the peer may have
- * discarded the copy. */
-void mta_encoding_taken(struct mta *mta, struct mta_queue *queue, enum mta_encoding_risk risk,
-                        const char *mts_id);
-/* Detects the peer's extension encoding from an object that the peer has sent. */
+/* Updates the peer's profile after a confirmed transfer. */
+void mta_encoding_taken(struct mta *mta, struct mta_queue *queue, enum mta_encoding_risk risk);
+/* Detects the peer's extension encoding from an object that the peer has sent over 1988 P1. */
 void mta_encoding_learn(const struct mta_work *w, struct mta_queue *queue);
 
-/* Copies with MTA_RISKS_DISCARD count as failures of the flow MTA_WAY_UNCONFIRMED, which raise an
- * alert. If the peer turns out to be PP, the flow moves to MTA_STAGE_DISCARDED, and then only the
- * operator can end the alert. Otherwise a success ends it. */
-
-/* Updates the flow MTA_WAY_UNCONFIRMED from the connector's setting and the peer's profile. Returns
- * true if copies with MTA_RISKS_DISCARD were sent and the peer is PP. */
-bool mta_encoding_review(struct mta *mta, struct mta_queue *queue);
-void mta_encoding_confirm_loss(struct mta *mta, struct mta_queue *queue);
-/* Resolves the alert about possibly discarded copies, unless their loss is certain. */
-void mta_encoding_end_suspicion(struct mta *mta, struct mta_queue *queue);
-
-/* These functions recognize the probes that release 0.3 generated to test a peer's encoding, and
- * the reports on them. No user requested either. */
-bool mta_is_encoding_probe(const struct mta_work *work);
-bool mta_is_encoding_probe_report(const struct mta_work *work);
+/* These functions recognize our tests of a peer's encoding, and the reports on them, by the end of
+ * the test's MTS identifier. No user requested either. */
+#define MTA_ENCODING_TEST_SUFFIX ".enc"
+bool mta_is_encoding_test(const struct mta_work *work);
+bool mta_is_encoding_test_report(const struct mta_work *work);

@@ -11,7 +11,14 @@
 enum { KNOWN = 1, DOWNGRADE_SHIFT = 1, DOWNGRADE_MASK = 3, FORMS_SHIFT = 3, SETS_SHIFT = 8 };
 /* Without this bit, copies are made exactly as release 0.2 made them. */
 enum { SECOND_EDITION = 1 << 30 };
-enum { KEEPS_UNCONVERTIBLE = 1 << 29 };
+enum {
+    SETS_MASK = 0xffff,
+    KEEPS_OCTETS = 1 << 27,
+    /* Needed beside 0.8, whose items lack this bit and must be resent with the same octets. */
+    PRESERVES_TEXT = 1 << 28,
+    KEEPS_UNCONVERTIBLE = 1 << 29,
+};
+_Static_assert(1 << (CHARSET_COUNT - 1) <= SETS_MASK, "every character set has a bit");
 
 /* Reading a connector's attributes costs too much to do it for each message. */
 static struct mta_capabilities capabilities_of(const struct mta *mta, struct mta_queue *queue)
@@ -30,6 +37,23 @@ int64_t mta_traits_of_queue(const struct mta *mta, struct mta_queue *queue)
     return mta_profile_traits(&queue->profile, capabilities_of(mta, queue).learns_encoding);
 }
 
+/* A sender in our own domain prohibits conversion to protect the octets of a file, which another
+ * type of body part can carry as well. For senders in other domains X.411 applies strictly. */
+static uint32_t body_part_rules(const struct mta_work *w, const struct mta_capabilities *peer)
+{
+    const struct mts_envelope *env = mta_work_envelope(w);
+    const bool is_prohibited = ber_bit(&env->indicators, MTS_IMPLICIT_CONVERSION_PROHIBITED);
+    const bool keeps_octets =
+        is_prohibited && mts_gdi_equal(&env->identifier.gdi, &mta_identity(w->mta)->gdi);
+
+    /* The downgrade alone may still suffice, for example for general text in ASCII. */
+    if (is_prohibited && !keeps_octets && peer->keeps_unconvertible)
+        return 0;
+    return peer->refused_forms << FORMS_SHIFT | peer->refused_sets << SETS_SHIFT | PRESERVES_TEXT |
+           (keeps_octets ? KEEPS_OCTETS : 0) |
+           (peer->keeps_unconvertible ? KEEPS_UNCONVERTIBLE : 0);
+}
+
 uint32_t mta_rules_for(const struct mta_work *w, struct mta_queue *queue)
 {
     const struct mta_capabilities capabilities = capabilities_of(w->mta, queue);
@@ -37,11 +61,8 @@ uint32_t mta_rules_for(const struct mta_work *w, struct mta_queue *queue)
 
     if (w->kind != STORE_MESSAGE && w->kind != STORE_PROBE)
         return 0;
-    if (capabilities.convert_relayed || w->next_history.composed) {
-        rules |= capabilities.refused_forms << FORMS_SHIFT;
-        rules |= capabilities.refused_sets << SETS_SHIFT;
-        rules |= capabilities.keeps_unconvertible ? KEEPS_UNCONVERTIBLE : 0;
-    }
+    if (capabilities.refused_forms || capabilities.refused_sets)
+        rules |= body_part_rules(w, &capabilities);
     return rules | SECOND_EDITION;
 }
 
@@ -57,7 +78,9 @@ struct mta_capabilities mta_rules_unpack(uint32_t rules)
     return (struct mta_capabilities){
         .downgrade = (enum mta_downgrade)(rules >> DOWNGRADE_SHIFT & DOWNGRADE_MASK),
         .refused_forms = rules >> FORMS_SHIFT & IPM_AS_ANY,
-        .refused_sets = (rules & ~(uint32_t)(SECOND_EDITION | KEEPS_UNCONVERTIBLE)) >> SETS_SHIFT,
+        .refused_sets = rules >> SETS_SHIFT & SETS_MASK,
+        .preserves_text = rules & PRESERVES_TEXT,
+        .keeps_octets = rules & KEEPS_OCTETS,
         .keeps_unconvertible = rules & KEEPS_UNCONVERTIBLE,
         .first_edition = !(rules & SECOND_EDITION),
     };

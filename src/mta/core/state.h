@@ -45,7 +45,6 @@ struct mta {
     struct mta_spool *spool;
     struct mta_works *works;
     struct mta_sweep *archive_expiry, *mailbox_expiry, *pin_expiry, *kept_copies;
-    struct mta_discard_search *discard_search; /* NULL unless one is running */
     struct mta_loop_cache *loop_cache;
     struct mta_batch *batch;
     struct mta_accept *accept;

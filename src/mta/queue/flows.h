@@ -16,8 +16,7 @@ enum {
 enum mta_way {
     MTA_WAY_IN,
     MTA_WAY_OUT,
-    /* Mail that was sent but may have been lost. A later successful transfer does not clear this
-     * failure. */
+    /* Of the server: the event of a distress message has expired before it was acknowledged. */
     MTA_WAY_UNCONFIRMED,
     /* Marked as failed once the peer uses its new password, because the operator must then complete
      * the rotation. `why` holds old-password-until, which distinguishes one rotation from the
@@ -44,7 +43,7 @@ enum mta_stage {
     MTA_STAGE_BIND,
     MTA_STAGE_ANSWER, /* We accepted the bind; the client is checking our credentials. */
     MTA_STAGE_TRANSFER,
-    MTA_STAGE_DISCARDED /* The peer has confirmed the transfer, and is known to have lost it. */
+    MTA_STAGE_MAILBOX_FULL /* only in the outbound flow of a mailbox */
 };
 
 struct mta_flow {

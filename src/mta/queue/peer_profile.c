@@ -5,12 +5,12 @@
 #include "mta/queue/peer_profile.h"
 
 #include "base/json.h"
-#include "mta/config/next_hop.h"
 #include "mta/core/notes.h"
 #include "mta/core/state.h"
 #include "mta/queue/queue.h"
 
-#define TOPIC SLICE_LIT("peer")
+#define TOPIC      SLICE_LIT("peer")
+#define TEST_TOPIC SLICE_LIT("peer-test")
 
 /* The lowest bits of a packed profile are its traits. Release 0.3 also stored guesses, which lack
  * PACKED_SHOWN and use bits up to 39. It also treated explicit tags in relayed mail as proof, so
@@ -36,7 +36,7 @@ int64_t mta_profile_pack(const struct mta_peer_profile *profile)
     const int64_t traits = mta_profile_traits(profile, false) & ~MTA_TRAIT_UNPROVED;
 
     if (profile->reads == MTA_READS_UNKNOWN)
-        return traits | (profile->has_sent_explicit ? PACKED_SHOWN | MTA_READS_EXPLICIT : 0);
+        return traits;
     return traits | PACKED_SHOWN | (profile->reads == MTA_READS_EXPLICIT ? PACKED_WRITTEN : 0);
 }
 
@@ -49,9 +49,7 @@ void mta_profile_merge(struct mta_peer_profile *profile, int64_t packed)
 {
     const int64_t reads = mta_profile_is_shown(packed) ? packed & MTA_TRAIT_READS : 0;
 
-    if (reads == MTA_READS_EXPLICIT && !(packed & PACKED_WRITTEN))
-        profile->has_sent_explicit = true;
-    else if (reads == MTA_READS_ALL || reads == MTA_READS_EXPLICIT)
+    if (reads == MTA_READS_ALL || (reads == MTA_READS_EXPLICIT && packed & PACKED_WRITTEN))
         profile->reads = (enum mta_reads)reads;
     if (packed & (MTA_TRAIT_HEARD | MTA_TRAIT_ELSEWHERE)) {
         profile->heard = true;
@@ -95,30 +93,48 @@ void mta_profile_save(struct mta *mta, struct mta_queue *queue)
     store_commit(&txn, saved, queue);
 }
 
-static void load_note(struct mta *mta, const json_t *json)
+void mta_profile_put_test(struct store_txn *txn, const struct mta_queue *queue, int64_t until_ms)
 {
-    const char *dn = x4_json_text(json, "connector");
-    struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
-    struct mta_next_hop hop;
+    char key[CONF_DN_MAX + 1];
 
-    if (queue) {
-        queue->profile.stored = x4_json_int(json, "traits");
-        mta_profile_merge(&queue->profile, queue->profile.stored);
-        if (queue->profile.has_sent_explicit && mta_describe_next_hop(mta, dn, &hop) &&
-            hop.extensions == CONF_EXTENSIONS_AUTO)
-            LOG_EVENT(mta->log, mta_wall(mta), EVENT_ENCODING_UNPROVED, EV_STR("connector", dn));
+    mta_note_put(txn, TEST_TOPIC, conf_dn_key(slice_str(queue->dn), key), until_ms,
+                 json_pack("{s:s, s:I}", "connector", queue->dn, "tested-ms",
+                           (json_int_t)queue->profile.tested_ms));
+}
+
+static void load_traits(struct mta_peer_profile *profile, const json_t *note)
+{
+    profile->stored = x4_json_int(note, "traits");
+    mta_profile_merge(profile, profile->stored);
+}
+
+static void load_test(struct mta_peer_profile *profile, const json_t *note)
+{
+    profile->tested_ms = x4_json_int(note, "tested-ms");
+}
+
+static int load_notes(struct mta *mta, struct slice topic,
+                      void (*load)(struct mta_peer_profile *profile, const json_t *note))
+{
+    json_t *notes;
+    const int error = mta_notes_scan(mta->store, (struct store_note_range){topic}, &notes);
+
+    JSON_FOR_MEMBER(key, note, notes) {
+        const char *dn = x4_json_text(note, "connector");
+        struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
+
+        if (queue)
+            load(&queue->profile, note);
     }
+    json_decref(notes);
+    return error;
 }
 
 int mta_profile_load(struct mta *mta)
 {
-    json_t *notes;
-    const int error = mta_notes_scan(mta->store, (struct store_note_range){TOPIC}, &notes);
+    const int error = load_notes(mta, TOPIC, load_traits);
 
-    for (void *it = json_object_iter(notes); it; it = json_object_iter_next(notes, it))
-        load_note(mta, json_object_iter_value(it));
-    json_decref(notes);
-    return error;
+    return error ? error : load_notes(mta, TEST_TOPIC, load_test);
 }
 
 void mta_profile_inherit(struct mta *mta, struct mta_queue *successor,
@@ -145,10 +161,17 @@ void mta_profile_retry_failed(struct mta_queue *queue)
     mta_kick(queue);
 }
 
+void mta_profile_follow_encoding(struct mta_queue *queue, enum mta_reads before)
+{
+    const struct mta_peer_profile *profile = &queue->profile;
+    const bool changes_form = before == MTA_READS_EXPLICIT || profile->reads == MTA_READS_EXPLICIT;
+
+    if (profile->reads != before && (changes_form || profile->tested_ms))
+        mta_profile_retry_failed(queue);
+}
+
 /* ---- for the operator ------------------------------------------------------------------------ */
 
-/* "guessed" and "sent-without-extensions" are constant, and exist only for clients of release
- * 0.3. */
 json_t *mta_profile_json(const struct mta_peer_profile *profile)
 {
     static const char *const names[] = {[MTA_READS_UNKNOWN] = "unknown",
@@ -156,7 +179,6 @@ json_t *mta_profile_json(const struct mta_peer_profile *profile)
                                         [MTA_READS_EXPLICIT] = "explicit"};
     const char *domain = profile->elsewhere ? "other" : "own";
 
-    return json_pack("{s:s, s:s, s:b, s:i}", "domain", profile->heard ? domain : "unknown",
-                     "extensions", names[profile->reads], "guessed", false,
-                     "sent-without-extensions", 0);
+    return json_pack("{s:s, s:s}", "domain", profile->heard ? domain : "unknown", "extensions",
+                     names[profile->reads]);
 }

@@ -12,6 +12,7 @@
 
 struct mta;
 struct mta_queue;
+struct store_txn;
 
 /* Which extensions a peer can read. These numbers are stored, and must not change. */
 enum mta_reads {
@@ -21,19 +22,15 @@ enum mta_reads {
 };
 
 struct mta_peer_profile {
-    enum mta_reads reads;   /* as demonstrated by the peer's traffic */
-    bool heard;             /* the peer has sent mail, so its domain is known */
-    bool elsewhere;         /* the peer is in another domain */
-    bool has_sent_explicit; /* recorded by release 0.3; the peer may only have relayed the tags */
+    enum mta_reads reads; /* as demonstrated by the peer's traffic */
+    bool heard;           /* the peer has sent mail, so its domain is known */
+    bool elsewhere;       /* the peer is in another domain */
 
-    /* The rest is in memory only. */
-    int64_t stored;              /* the packed profile last stored; negative if the commit failed */
-    int64_t discards_tracked_ms; /* when send/discarded_copies.c last searched for this peer */
+    /* The rest is not part of the packed profile. */
+    int64_t stored;    /* the packed profile last stored; negative if the commit failed */
+    int64_t tested_ms; /* when the last test message was queued (send/encoding_test.c), or 0 */
+    bool has_aborted;  /* The peer has aborted a copy with extensions since then, as PP does. */
 };
-
-#define MTA_MAY_BE_PP                                                                              \
-    "the peer may run the PP MTA software; if so, set extensions=explicit, otherwise set "         \
-    "extensions=all"
 
 /* Traits are the parts of a profile that affect the octets of a copy. Each item is stored with the
  * traits from which its copy is made. */
@@ -53,7 +50,7 @@ int64_t mta_profile_traits(const struct mta_peer_profile *profile, bool learns_e
 
 /* Packs the durable part of a profile into one number, which is 0 if nothing is known. */
 int64_t mta_profile_pack(const struct mta_peer_profile *profile);
-/* Merges a packed profile into *profile. Guesses stored by release 0.3 are ignored. */
+/* Merges a packed profile into *profile. */
 void mta_profile_merge(struct mta_peer_profile *profile, int64_t packed);
 
 /* Returns true if the extension encoding in a packed profile was demonstrated by the peer. */
@@ -71,5 +68,9 @@ void mta_profile_forget_domains(struct mta *mta);
 /* Ends the retry delay of items whose transfer has failed, because the peer now gets another form
  * of extensions. */
 void mta_profile_retry_failed(struct mta_queue *queue);
+/* Lets the items that wait for it proceed, if the peer's encoding is no longer `before`. */
+void mta_profile_follow_encoding(struct mta_queue *queue, enum mta_reads before);
+/* Adds profile.tested_ms to the transaction, so that it survives a restart until until_ms. */
+void mta_profile_put_test(struct store_txn *txn, const struct mta_queue *queue, int64_t until_ms);
 /* Returns the profile in its API representation. */
 json_t *mta_profile_json(const struct mta_peer_profile *profile);

@@ -168,7 +168,7 @@ void mta_bounce_note_report(struct mta_work *w)
             first = recipient;
         count++;
     }
-    if (!first || !w->decision || !w->decision->came_over || mta_is_encoding_probe_report(w))
+    if (!first || !w->decision || !w->decision->came_over || mta_is_encoding_test_report(w))
         return;
     w->decision->counted.bounced_remotely += (uint64_t)count;
     /* If a remote list reports on its members, our message has reached its recipient, the list. */

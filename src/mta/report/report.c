@@ -143,8 +143,8 @@ bool mta_decide_report(struct mta_work *w)
 {
     const struct mts_identifier *subject = &w->apdu.report.content.subject;
 
-    if (mta_is_encoding_probe_report(w))
-        absorb(w, "the report is for a probe that this MTA sent itself");
+    if (mta_is_encoding_test_report(w))
+        absorb(w, "the report is for a test that this MTA sent itself");
     else if (mts_is_copy_identifier(subject->local) && mta_is_own_identifier(w->mta, subject))
         absorb(w, "the report is for a copy that a mail rule made");
     else

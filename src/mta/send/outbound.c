@@ -226,24 +226,22 @@ static void save_item(struct mta *mta, struct mta_item *item, const char *reason
         store_commit(&txn, NULL, NULL);
 }
 
-/* Release 0.3 has seen the tags of PP from this peer, perhaps only in relayed mail. Its form would
- * be a guess, and in X.410 mode PP would confirm and discard any other. So the copy waits. That is
- * no attempt, but the item counts as one of which the operator is told. */
-static bool waits_for_evidence(struct mta_out **out)
+static enum mta_out_outcome make_copy(struct mta_work **w, const struct mta_peer *peer,
+                                      struct mta_content **converted, struct mta_out **out)
 {
-    struct mta *mta = (*out)->mta;
-    struct mta_item *item = (*out)->item;
+    struct mta *mta = (*w)->mta;
+    struct mta_item *item = (*w)->replaced;
+    int error;
 
-    if ((*out)->risk != MTA_RISKS_DISCARD || !item->queue->profile.has_sent_explicit)
-        return false;
-    item->next_ms = mta_retry_time(mta, MINUTE_MS / 2);
-    mta_queue_move(item, MTA_PLACE_WAITING);
-    if (item->failures < MTA_FAILURES_TO_TELL)
-        save_item(mta, item, MTA_MAY_BE_PP);
-    item->failures = MTA_FAILURES_TO_TELL;
-    mta_housekeeping_by(mta, item->next_ms);
+    *out = out_new(*w, peer, converted);
+    error = *out ? make_prefix(*w, peer, *out) : X4_ENOMEM;
+    mta_content_free(converted);
+    mta_work_free(w);
+    if (!error)
+        return MTA_OUT_READY;
     out_free(out);
-    return true;
+    refuse_item(mta, item, error);
+    return MTA_OUT_FAILED;
 }
 
 enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
@@ -261,7 +259,8 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
         mta_damage_set_aside(mta, item, error);
         return MTA_OUT_FAILED;
     }
-    decided = !error && mta_is_encoding_probe(w); /* it is not sent, and nothing replaces it */
+    /* A test that is a probe was queued by release 0.3. It is not sent, and nothing replaces it. */
+    decided = !error && w->kind == STORE_PROBE && mta_is_encoding_test(w);
     if (!error && !decided) {
         adapted = mta_peer_adapt(asked, w);
         peer = mta_peer_for(asked, w);
@@ -291,14 +290,10 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
             mta_item_retry_later(mta, item);
         return MTA_OUT_FAILED;
     }
-    *out = out_new(w, &peer, &converted);
-    error = *out ? make_prefix(w, &peer, *out) : X4_ENOMEM;
+    if (!mta_awaits_encoding(w, &peer))
+        return make_copy(&w, &peer, &converted, out);
     mta_content_free(&converted);
     mta_work_free(&w);
-    if (!error)
-        return waits_for_evidence(out) ? MTA_OUT_FAILED : MTA_OUT_READY;
-    out_free(out);
-    refuse_item(mta, item, error);
     return MTA_OUT_FAILED;
 }
 
@@ -416,7 +411,7 @@ int mta_out_fingerprint(const struct mta_out *o, uint8_t print[MTA_DIGEST])
 /* ---- the result ------------------------------------------------------------------------------ */
 
 /* Moves the identifier and the recipients from `o` into the record. */
-static struct mta_transfer_record take_record(struct mta_out *o, struct store_txn *txn)
+static struct mta_transfer_record take_record(struct mta_out *o)
 {
     struct mta_transfer_record record = {o->mts_id, o->recipients};
     const struct mts_marking *lost = o->content.dropped ? o->content.dropped : &o->lost;
@@ -427,10 +422,6 @@ static struct mta_transfer_record take_record(struct mta_out *o, struct store_tx
 
     if (o->loses_signature)
         json_object_set_new(detail, "signature-removed", json_true());
-    if (o->risk == MTA_RISKS_DISCARD) {
-        json_object_set_new(detail, "unreadable-for-pp", json_true());
-        mta_discards_note(o->mta, txn, o->item, o->mts_id);
-    }
     record.detail = detail;
     o->mts_id = NULL;
     o->recipients = NULL;
@@ -466,7 +457,7 @@ void mta_out_sent(struct mta_out **out)
     struct store_txn *txn = store_begin(mta->store);
 
     assert(o->item->place == MTA_PLACE_TAKEN);
-    mta_encoding_taken(mta, o->item->queue, o->risk, o->mts_id);
+    mta_encoding_taken(mta, o->item->queue, o->risk);
     mta_flow_succeeded(mta, &o->item->queue->flows[MTA_WAY_OUT], MTA_STAGE_TRANSFER);
     mta_clearance_count_sent(mta, o->item->queue);
     mta_suspects_note_sent(mta, o->item->queue);
@@ -482,7 +473,7 @@ void mta_out_sent(struct mta_out **out)
               EV_STR("priority", mta_priority_name(o->priority)),
               EV_INT("content-length", o->content.len));
     if (txn) /* nobody waits for it, see item_delete.c */
-        mta_delete_sent(mta, o->item, take_record(o, txn), &txn);
+        mta_delete_sent(mta, o->item, take_record(o), &txn);
     mta_item_drop(mta, &o->item);
     out_free(out);
 }
@@ -584,6 +575,12 @@ static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
         break;
     case MTA_FAIL_RETURN: mta_item_return(mta, item, f, MTA_NO_CALLBACK); break;
     }
+}
+
+void mta_out_note_user_abort(const struct mta_out *o)
+{
+    if (o->risk == MTA_RISKS_ABORT)
+        o->item->queue->profile.has_aborted = true;
 }
 
 void mta_out_failed(struct mta_out **out, const struct mta_failed *f)

@@ -56,4 +56,7 @@ int mta_out_fingerprint(const struct mta_out *out, uint8_t print[MTA_DIGEST]);
 /* The peer has acknowledged it, and is responsible now. */
 void mta_out_sent(struct mta_out **out);
 
+/* The peer has aborted the transfer with the reason userError, as PP does if it cannot decode the
+ * extensions. The connector still reports the failure. */
+void mta_out_note_user_abort(const struct mta_out *out);
 void mta_out_failed(struct mta_out **out, const struct mta_failed *failed);

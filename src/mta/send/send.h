@@ -39,17 +39,11 @@ int mta_peer_check(struct mta_work *w, const struct mta_peer *peer, struct mta_c
  * it is sent. The result is allocated in the work's arena. */
 int mta_courtesy_copy_form(struct mta_work *w, struct slice *stored);
 
-/* ---- discarded_copies.c ---------------------------------------------------------------------- */
+/* ---- encoding_test.c ------------------------------------------------------------------------- */
 
-/* Records, in the transaction that deletes the item, that the sent copy is lost if the peer turns
- * out to be the PP MTA. */
-void mta_discards_note(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
-                       const char *mts_id);
-/* If the queue's peer has turned out to be PP, starts marking the affected copies as discarded in
- * tracking. */
-void mta_discards_review(struct mta *mta, struct mta_queue *queue);
-/* Cancels a running search. Called by mta_free(). */
-void mta_discards_cancel(struct mta *mta);
+/* Returns true if the work's item has to wait until the peer's encoding of extensions is known. The
+ * item is then back in its queue, and a test message has been queued if one was due. */
+bool mta_awaits_encoding(struct mta_work *w, const struct mta_peer *peer);
 
 /* ---- kept_copies.c --------------------------------------------------------------------------- */
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The default of body-parts follows from the protocol of the connector."""
+import contextlib
 import email
 import email.policy
 import json
@@ -7,7 +8,11 @@ import json
 import pytest
 
 from harness.api import Api
+from harness.ber import integer, oid, tlv
+from harness.drop import ORDER, Drop
+from harness.p1client import X1984
 from harness.site import Place, site
+from harness.tester import Tester, ipm
 
 OF_1984 = ['ia5-text', 'teletex', 'bilaterally-defined']
 ALL = ['ia5-text', 'teletex', 'general-text', 'file-transfer', 'bilaterally-defined']
@@ -58,26 +63,61 @@ def test_the_default_follows_a_change_of_the_protocol(london):
 GREEK = 'Καλημέρα'
 
 
-@pytest.mark.parametrize('body_parts, keeps_letters', [
-    ('', True), (','.join(OF_1984), True), ('ia5-text', False)], ids=['default', 'stored', 'narrower'])
-def test_text_that_teletex_cannot_hold_keeps_its_letters(world, tmp_path, body_parts, keeps_letters):
+@pytest.mark.parametrize('body_parts', ['', ','.join(OF_1984), 'ia5-text,bilaterally-defined'],
+                         ids=['default', 'stored', 'narrower'])
+def test_text_that_teletex_cannot_hold_keeps_its_letters(world, tmp_path, body_parts):
     london, paris = world.pair(conformance='1984')
     london.ctl('set', london.place.connector(paris.place), f'body-parts={body_parts}')
     order, attachment = bytes(range(256)), tmp_path / 'order.bin'
     attachment.write_bytes(order)
-    more = ['--attach', attachment] if keeps_letters else []
-    london.send(london.place.user('ann'), [paris.place.user('bob')], 'Hello', f'{GREEK}\r\n', *more)
+    london.send(london.place.user('ann'), [paris.place.user('bob')], 'Hello', f'{GREEK}\r\n',
+                '--attach', attachment)
     [arrived] = paris.wait_messages('bob', 1)
 
     def part(number):
         return paris.run('mailbox', 'export', 'bob', arrived['entry'], '--part', number, binary=True)[1]
 
-    if not keeps_letters:
-        assert part(1).strip() == b'?' * len(GREEK)
-        return
     wrapped = email.message_from_bytes(part(1), policy=email.policy.default)
     assert wrapped.get_content().strip() == GREEK
     assert part(2) == order
+
+
+ORDERS = {'latin-1.edi': ORDER,
+          'greek.edi': ORDER.replace(b'UNOC', b'UNOF').replace(b"+1'", b"+2'"),
+          'ascii.csv': b'Miller;1\n',
+          'windows.csv': 'Müller – 5 €;1\r\n'.encode('cp1252'),
+          'utf-8.csv': '\ufeffŁódź;Καλημέρα\n'.encode(),
+          'utf-16.xml': '<?xml version="1.0"?><a>Zürich</a>'.encode('utf-16')}
+
+
+@pytest.mark.parametrize('send_as', ['text', 'file'])
+def test_files_of_a_drop_folder_keep_their_bytes(world, send_as):
+    london, paris = world.pair(conformance='1984')
+    here = Drop(london, 'ann', {'paris': {'addresses': [paris.place.user('bob')], 'send-as': send_as}})
+    for name, octets in ORDERS.items():
+        here.put('paris', name, octets)
+    here.once()
+    arrived = [paris.run('mailbox', 'export', 'bob', one['entry'], '--part', 1, binary=True)[1]
+               for one in paris.wait_messages('bob', len(ORDERS))]
+    assert sorted(arrived) == sorted(ORDERS.values())
+
+
+def test_data_in_a_relayed_text_keeps_its_bytes(world):
+    here = Place('london')
+    source, old = Tester(Place('source'), here), Tester(Place('old', country='DE'), here, X1984)
+    mta = world.mta(here, site(here, [(source.place, {}), (old.place, {'conformance': X1984})])).start()
+    xml = '<?xml version="1.0" encoding="ISO-8859-1"?><a>Zürich</a>'.encode('latin-1')
+    call_off = '51101KUNDE    LIEFERANT0000100002301224Müller'.ljust(128).encode('latin-1')
+    with contextlib.closing(source.server), contextlib.closing(old.server):
+        for data in ORDER, xml, call_off, ORDERS['utf-16.xml']:
+            source.send([old.user('bob')], content=ipm(latin_1_text(data)))
+            mta.wait_idle()
+            assert [copy.content for copy in old.take()] == [ipm(tlv(0x8e, data))]
+
+
+def latin_1_text(octets):
+    sets = tlv(0xa0, oid('2.6.1.11.11'), tlv(0xa0, tlv(0x31, integer(1), integer(6), integer(100))))
+    return tlv(0xaf, sets, tlv(0x28, oid('2.6.1.4.11'), tlv(0xa0, tlv(0x1b, b'\x1b(B\x1b-A' + octets))))
 
 
 def test_leaving_the_1984_protocol_warns_of_explicit_body_parts(london):

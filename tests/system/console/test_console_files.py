@@ -176,19 +176,18 @@ MISFITS = {EDIFACT.format('UNOC', 'Müller 8–12'): "'–' (U+2013)",
 
 
 def test_a_text_is_sent_in_its_declared_encoding(ann):
-    for text, encoding, may_be_recoded in (
-            ('Zürich', 'latin-1', False),
-            ('Müller 8–12', 'utf-8', False),
-            (EDIFACT.format('UNOC', 'Müller'), 'latin-1', False),
-            (EDIFACT.format('UNOE', '§ 1'), 'iso8859-5', False),
-            (EDIFACT.format('UNOW', 'Müller 8–12'), 'utf-8', False),
-            (XML.format('utf-8', 'Bern'), 'utf-8', False),
-            (XML.format('windows-1252', 'Bern'), 'ascii', False),
-            (XML.format('utf-8', 'Zürich'), 'utf-8', True),
-            ("<?xml version='1.0'?><a encoding='x'>ü</a>", 'utf-8', True),
-            (XML.format('iso-8859-15', 'Zürich €'), 'iso8859-15', True)):
-        warnings = ann.send(to=['ann'], text=text).get('warnings', [])
-        assert ['send-as' in one for one in warnings] == [True] * may_be_recoded, text
+    for text, encoding in (
+            ('Zürich', 'latin-1'),
+            ('Müller 8–12', 'utf-8'),
+            (EDIFACT.format('UNOC', 'Müller'), 'latin-1'),
+            (EDIFACT.format('UNOE', '§ 1'), 'iso8859-5'),
+            (EDIFACT.format('UNOW', 'Müller 8–12'), 'utf-8'),
+            (XML.format('utf-8', 'Bern'), 'utf-8'),
+            (XML.format('windows-1252', 'Bern'), 'ascii'),
+            (XML.format('utf-8', 'Zürich'), 'utf-8'),
+            ("<?xml version='1.0'?><a encoding='x'>ü</a>", 'utf-8'),
+            (XML.format('iso-8859-15', 'Zürich €'), 'iso8859-15')):
+        assert 'warnings' not in ann.send(to=['ann'], text=text)
         assert take_file(ann)[0] == text.replace('>\n', '>\r\n').encode(encoding)
 
 
@@ -267,24 +266,6 @@ def test_xml_in_a_wide_encoding_is_readable_and_downloads_unchanged(ann, form):
         download, part = take_file(ann)
         assert (download, part['charset']) == (octets, charset)
         assert part['text'].startswith('<?xml') and city in part['text'] and 'problem' not in part
-
-
-def test_x400ctl_warns_of_xml_that_may_be_recoded(world, tmp_path):
-    def complaint(*options):
-        status, _, said = mta.run('send', '--from', 'ann', '--to', 'bob', *options)
-        assert status == 0
-        return said
-
-    mta, text = world.single(), XML.format('UTF-8', 'Zürich')
-    (tmp_path / 'a.xml').write_text(text, encoding='utf-8')
-    for options in ['--text', text], ['--text-file', tmp_path / 'a.xml']:
-        assert 'add --no-conversion' in complaint(*options)
-        assert 'warning' not in complaint(*options, '--no-conversion')
-    for harmless in XML.format('UTF-8', 'Bern'), 'Zürich', EDIFACT.format('UNOC', 'Müller'):
-        assert 'warning' not in complaint('--text', harmless)
-    mta.wait_messages('bob', 7)
-    status, _, said = mta.run('mailbox', 'reply', 'bob', 'last', '--text', text, '--no-conversion')
-    assert status == 0 and 'warning' not in said
 
 
 @pytest.mark.parametrize('declared, is_wrong', [('UTF-16', True), ('UTF-8', False)])

@@ -3,12 +3,13 @@
 tag. When it meets another it aborts in normal mode; in X.410 mode it confirms the object and discards it."""
 from . import apdu
 from .ber import ia5, integer, tlv
-from .p1client import AB, PI_USER_DATA, P1Error, item, pdv
+from .p1client import AB, PI_USER_DATA, X1984, P1Error, item, pdv
 from .p1server import Responder
 from .received import REPORT, Received
 from .tester import Tester
 
 PI_TRANSPORT_DISCONNECT, USER_ABORT = 17, b'\3'
+UNKNOWN_USER = (1, 0)
 RTAB_USER_ERROR = tlv(0xb6, integer(6, 0x80))
 ABRT = tlv(0x64, integer(0, 0x80), tlv(0xbe, tlv(0x28, integer(3), tlv(0xa0, RTAB_USER_ERROR))))
 
@@ -43,8 +44,14 @@ class Pp(Tester):
         made = Responder(connection, place, take)
         return made
 
-    def internal_trace(self, tag=0xa3):
+    def speak(self, to, **options):
+        return self.send(to, *([] if self.mode == X1984 else [self.internal_trace()]), **options)
+
+    def bounce(self, subject):
+        self.report(subject, UNKNOWN_USER, more=[self.internal_trace(0xa1)])
+
+    def internal_trace(self, tag=0xa3, is_empty=False):
         """The member of the envelope that PP adds to all that it sends over 1988 P1."""
         step = tlv(0x30, apdu.domain(self.user('mta')), ia5(self.place.name),
                    tlv(0x31, apdu.utc(tag=0x80), integer(0, 0x82)))
-        return tlv(tag, tlv(0x30, tlv(0xa0, integer(38)), tlv(0xa2, tlv(0x30, step))))
+        return tlv(tag, tlv(0x30, tlv(0xa0, integer(38)), tlv(0xa2, tlv(0x30, b'' if is_empty else step))))

@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """What x400d sends, with its defaults, to a peer of which it knows nothing yet, and what it learns."""
-import contextlib
-import json
-import sqlite3
 import time
 
 import pytest
@@ -12,14 +9,13 @@ from harness.api import Api
 from harness.ber import ia5, integer, oid, tlv
 from harness.mta import wait_for
 from harness.p1client import MODES, NORMAL, X410, X1984
-from harness.pp import Pp
+from harness.pp import UNKNOWN_USER, Pp, extension_tags
 from harness.site import Place, site
 from harness.tester import Tester
 
 LABEL, CORRELATOR, HISTORY, INTERNAL_TRACE, REPORTING_MTA = 20, 23, 26, 38, 39
 LABELLED = extensions(extension(LABEL, tlv(0x31, integer(4))), extension(CORRELATOR, ia5('mine')))
-LEFT_OUT, PERHAPS_UNREAD, PERHAPS_DISCARDED = 20140, 20141, 20123
-TRANSFER_FAILED = 20023
+TESTED = 20124
 
 pytestmark = pytest.mark.unrecorded('tshark cannot read extensions as PP encodes them')
 
@@ -44,18 +40,16 @@ class Link:
         return self.pp.take()
 
     def pp_speaks(self):
-        self.pp.send([self.here.user('bob')], *([] if self.pp.mode == X1984 else [self.pp.internal_trace()]))
+        self.pp.speak([self.here.user('bob')])
 
     def learned(self):
         return self.mta.ctl('connector', 'show', self.connector)['learned']
 
-    def outcomes(self, mts_id):
-        [message] = Api(self.mta).get('/v1/track/search', **{'mts-id': mts_id})['items']
-        return {one['address']: one['outcome'] for one in message['recipients']}
-
-    def discard_alerts(self):
-        return [one['summary'] for one in Api(self.mta).get('/v1/attention')
-                if one['rule'] == 'perhaps-discarded' and one['level'] != 'solved']
+    def take_test(self, peer):
+        wait_for(lambda: peer.received, 'the test message')
+        [test] = peer.take()
+        assert not test.extensions and 'x400d-encoding-test' in test.recipients[0].address
+        return test
 
     def check_plain_mail(self):
         self.mta.send(self.here.user('ann'), [self.to])
@@ -69,7 +63,7 @@ class Link:
         self.source.send([self.to], LABELLED)
         [labelled] = self.arrived()
         assert HISTORY in copy.extensions and {LABEL, CORRELATOR} <= set(labelled.extensions)
-        assert not self.mta.reports('ann') and not self.mta.events(LEFT_OUT)
+        assert not self.mta.reports('ann')
 
 
 @pytest.fixture
@@ -89,9 +83,9 @@ OWN_DOMAIN = {'remote-gdi': {'country': 'GB', 'admd': ' ', 'prmd': 'LONDON'}}
 def test_plain_mail_and_reports_are_read_at_once(link, mode, spaces):
     it = link(mode, **{'address-spaces': spaces})
     it.check_plain_mail()
-    it.pp.send([it.here.user('nobody')])
+    it.pp.speak([it.here.user('nobody')])
     [report] = it.arrived()
-    assert report.kind == apdu.REPORT and not it.mta.events(PERHAPS_DISCARDED)
+    assert report.kind == apdu.REPORT and not it.pp.unread and not it.mta.events(TESTED)
 
 
 def test_reports_name_their_mta_once_the_peer_has_used_an_extension(link):
@@ -108,6 +102,8 @@ def test_our_own_domain_gets_the_internal_trace_unless_that_risks_a_loss(link, m
     it = link(NORMAL, mode)
     Api(it.mta).call('PATCH', f'/v1/objects{it.here.connector(it.source.place)}', settings)
     it.mta.send(it.here.user('ann'), [it.source.user('tess')])
+    if 'internal-trace' in settings:
+        it.source.report(it.take_test(it.source), UNKNOWN_USER)
     it.mta.wait_idle()
     assert [set(copy.extensions) for copy in it.source.take()] == [expected]
 
@@ -131,84 +127,69 @@ def test_a_user_agent_gets_standard_extensions(office):
     assert list(office.p3('ann').take().extensions) == [oid('2.999.1')[2:]]
 
 
-def test_a_change_that_leads_to_a_first_contact_in_x410_mode_warns_as_ping_does(link):
-    def warnings(*arguments):
-        status, out, err = it.mta.run(*arguments)
-        assert status == 0
-        return (out + err).count(warning)
-
-    it = link(X410)
-    warning = it.mta.ctl('ping', it.connector)['warning']
-    add = 'add', 'connector', 'new', '--host', '127.0.0.1', '--mta-name', 'NEW', '--space', 'C=IT'
-    assert warnings(*add, '--dry-run') == 0
-    assert warnings(*add, f'conformance={X410}', 'extensions=all', '--dry-run') == 0
-    assert 'harms' not in it.mta.ctl(*add, f'conformance={X410}', '--dry-run')
-    assert warnings(*add, f'conformance={X410}') == 1
-    assert warnings('set', 'new', 'open-interval=9') == warnings('rename', 'new', 'newer') == 0
-    assert warnings('set', 'newer', 'extensions=explicit') == 0
-    assert warnings('set', 'newer', 'extensions=') == 1
-    assert warnings('set', 'newer', f'conformance={NORMAL}') == 0
-    assert warnings('set', 'newer', f'conformance={X410}') == 1
-    it.pp_speaks()
-    for mode in NORMAL, X410:
-        assert warnings('set', it.connector, f'conformance={mode}') == 0
-    assert warnings('set', it.connector, 'remote-mta-name=other') == 1
-
-
-def test_ping_warns_while_x410_mode_needs_the_setting(link):
-    it = link(X410)
-    assert 'set extensions to explicit' in it.mta.run('--brief', 'ping', it.connector)[1]
-    status, listing, warning = it.mta.run('ping', it.connector)
-    assert status == 0 and listing.endswith('ok\n') and 'set extensions to explicit' in warning
-    for request in ({'connector': it.here.connector(it.source.place)},
-                    {'connector': it.connector, 'draft': {'extensions': 'all'}}):
-        answer = Api(it.mta).call('POST', '/v1/ping', request)
-        assert answer['ok'] and 'warning' not in answer
-    it.pp_speaks()
-    assert 'warning' not in it.mta.ctl('ping', it.connector)
-
-
 @pytest.mark.parametrize('mode', MODES)
 def test_what_pp_has_shown_outlasts_a_crash(link, mode):
     it = link(mode)
     it.pp_speaks()
     it.mta.kill()
     it.mta.start()
-    assert it.learned() == {'domain': 'other', 'extensions': 'unknown' if mode == X1984 else 'explicit',
-                            'guessed': False, 'sent-without-extensions': 0}
+    assert it.learned() == {'domain': 'other', 'extensions': 'unknown' if mode == X1984 else 'explicit'}
     it.check_plain_mail()
     if mode != X1984:
         it.check_mail_with_extensions()
     assert not it.pp.unread
 
 
-@pytest.mark.parametrize('cure', ['setting', 'evidence'])
-def test_aborts_change_nothing_and_health_names_the_setting(link, cure):
-    it = link(NORMAL, **{'transfer-interval': 1, 'recovery-timeout': 1, 'open-interval': 1})
+@pytest.mark.parametrize('keeps_order', [False, True])
+@pytest.mark.parametrize('mode', [NORMAL, X410])
+def test_the_first_mail_with_extensions_reaches_pp(link, mode, keeps_order):
+    it = link(mode, **{'keep-order': keeps_order})
+    it.mta.send(it.here.user('ann'), [it.here.user('team')], 'first', 'first', '--priority', 'urgent')
+    test = it.take_test(it.pp)
+    if keeps_order:
+        it.mta.send(it.here.user('ann'), [it.to], 'second', 'second', '--priority', 'urgent')
+    it.pp.bounce(test)
+    first, *others = it.arrived()
+    assert HISTORY in first.extensions and len(others) == keeps_order
+    assert bool(it.pp.unread) == (mode == NORMAL)
+    assert not it.mta.reports('ann') and it.learned()['extensions'] == 'explicit'
+    wait_for(lambda: it.mta.run('health')[0] == 0, 'a healthy MTA')
+
+
+@pytest.mark.parametrize('mode', [NORMAL, X410])
+def test_a_conforming_peer_is_tested_only_in_x410_mode(link, mode):
+    it = link(NORMAL, mode)
+    it.mta.send(it.here.user('ann'), [it.source.user('tess')], 'x', 'x', '--no-lists')
+    if mode == X410:
+        it.source.report(it.take_test(it.source), UNKNOWN_USER)
+    it.mta.wait_idle()
+    assert [extension_tags(copy.octets) for copy in it.source.take()] == [{0x80}]
+    assert len(it.mta.events(TESTED)) == (mode == X410) and not it.mta.reports('ann')
+
+
+@pytest.mark.parametrize('fix', ['setting', 'mail', 'mail with an empty trace'])
+def test_mail_for_a_silent_peer_waits_with_an_alert(link, fix):
+    it = link(X410)
     it.mta.send(it.here.user('ann'), [it.here.user('team')])
-    wait_for(lambda: len(it.pp.unread) >= 5, 'it has been offered five times')
-    status, said, _ = it.mta.run('health')
-    assert status == 1 and 'set extensions to explicit' in said
-    assert len(set(it.pp.unread)) == 1 and it.learned()['extensions'] == 'unknown'
-    if cure == 'setting':
+    it.take_test(it.pp)
+    [item] = wait_for(lambda: [i for i in it.mta.queue() if 'encoding of extensions' in str(i)], 'it waits')
+    assert not item['attempts'] and it.mta.run('health')[0] == 0
+    if fix == 'setting':
+        it.mta.ctl('queue', 'release', item['item'])  # This ends the first delay early.
+        wait_for(lambda: 'set extensions to explicit' in it.mta.run('health')[1], 'the alert')
         it.mta.ctl('set', it.connector, 'extensions=explicit')
     else:
-        it.pp_speaks()
+        it.pp.send([it.here.user('bob')], it.pp.internal_trace(is_empty=fix != 'mail'))
     [copy] = it.arrived()
-    assert HISTORY in copy.extensions
-    it.check_mail_with_extensions()
-    wait_for(lambda: it.mta.run('health')[0] == 0, 'all is well again')
+    assert HISTORY in copy.extensions and not it.pp.unread and len(it.mta.events(TESTED)) == 1
+    wait_for(lambda: it.mta.run('health')[0] == 0, 'the end of the alert')
 
 
-@pytest.mark.parametrize('fix', ['setting', 'evidence'])
-def test_another_form_ends_the_retry_delay(link, fix):
+def test_the_setting_ends_the_retry_delay_after_an_abort(link):
     it = link(NORMAL, **{'transfer-interval': 3600, 'recovery-timeout': 1})
     it.mta.send(it.here.user('ann'), [it.here.user('team')])
-    it.mta.wait_event(TRANSFER_FAILED, 2)
-    if fix == 'setting':
-        it.mta.ctl('set', it.connector, 'extensions=explicit')
-    else:
-        it.pp_speaks()
+    it.take_test(it.pp)
+    it.mta.ctl('set', it.connector, 'extensions=explicit')
     assert len(it.arrived()) == 1
 
 
@@ -223,100 +204,14 @@ def test_health_names_the_setting_when_another_mta_has_replaced_pp(link):
     assert len(it.arrived()) == 1
 
 
-@pytest.mark.parametrize('meanwhile', ['restart', 'dismiss', 'rename', 'critical'])
-def test_discarded_mail_is_tracked_and_keeps_its_alert(link, meanwhile):
-    it = link(X410)
-    direct, name = it.pp.user('paul'), it.connector
-    sent = it.mta.send(it.here.user('ann'), [it.here.user('team'), direct])
-    assert len(it.arrived()) == len(it.pp.unread) == 1
-    wait_for(lambda: 'lost if the remote MTA runs PP' in it.mta.run('--brief', 'track', sent)[1],
-             'it is tracked')
-    if meanwhile == 'restart':
-        it.mta.restart()
-    elif meanwhile == 'critical':
-        it.mta.ctl('set', name, 'extensions=critical')
-        assert it.discard_alerts()
-    elif meanwhile == 'dismiss':
-        it.mta.ctl('dismiss', 'discarded')
-    else:
-        it.mta.ctl('rename', it.connector, name := 'Old')
-    it.mta.ctl('set', name, 'extensions=explicit')
-    wait_for(lambda: it.outcomes(sent)[it.to] == 'not-delivered', 'the loss is tracked')
-    assert it.outcomes(sent)[direct] == 'sent'
-    it.mta.ctl('set', name, 'extensions=all')
-    it.mta.restart()
-    assert it.mta.run('--brief', 'track', sent)[1].count('Discarded by the remote MTA') == 1
-    [alert] = it.discard_alerts()
-    assert 'has been discarded' in alert
-    it.mta.ctl('dismiss', 'discarded')
-    it.mta.ctl('set', name, 'extensions=explicit')
-    assert not it.discard_alerts()
-
-
-def test_only_mail_that_went_to_pp_is_tracked_as_discarded(link):
-    it = link(X410, X410)
-    earlier = it.mta.send(it.here.user('ann'), [it.here.user('team')])
-    it.mta.wait_event(PERHAPS_DISCARDED)
-    it.mta.ctl('set', it.connector, 'extensions=all')
-    assert not it.discard_alerts()
-    it.mta.ctl('set', it.connector, 'extensions=auto')
-    elsewhere = it.mta.send(it.here.user('ann'), [it.source.user('tess')], 'x', 'x', '--no-lists')
-    it.mta.wait_event(PERHAPS_DISCARDED, 2)  # Mail from the source would reveal its encoding.
-    count = 210  # more than one batch
-    it.source.transfer(*(it.source.message([it.to], LABELLED) for _ in range(count)))
-    last = it.mta.wait_event(PERHAPS_DISCARDED, count + 2)[-1]['fields']['mts-id']
-    it.pp_speaks()
-    wait_for(lambda: it.outcomes(last)[it.to] == 'not-delivered', 'the last loss is tracked')
-    assert it.outcomes(earlier)[it.to] == it.outcomes(elsewhere)[it.source.user('tess')] == 'sent'
-
-
-def test_what_pp_may_have_discarded_is_named_at_once_and_not_sent_twice(link):
-    it = link(X410)
-    sent = it.mta.send(it.here.user('ann'), [it.here.user('team')])
-    [event] = it.mta.wait_event(PERHAPS_DISCARDED)
-    assert event['fields']['mts-id'] == sent and 'extensions to explicit' in event['text']
-    status, said, _ = it.mta.run('health')
-    assert status == 1 and 'may have been discarded' in said
-    it.pp_speaks()
-    it.mta.wait_event(PERHAPS_UNREAD)
-    it.check_mail_with_extensions()
-    assert len(it.pp.unread) == len(it.mta.events(PERHAPS_DISCARDED)) == 1
-    it.mta.restart()
-    assert 'The peer runs the PP MTA' in it.mta.run('health')[1]
-    it.mta.ctl('dismiss', 'discarded')
-    assert it.mta.run('health')[0] == 0
-
-
-@pytest.mark.parametrize('cure', ['setting', 'evidence'])
-def test_what_an_earlier_release_took_for_pp_gets_no_guess_and_loses_nothing(link, cure):
-    it = link(X410)
-    it.pp_speaks()
-    it.mta.stop()
-    with contextlib.closing(sqlite3.connect(it.mta.store / 'store.db')) as store, store:
-        note = json.dumps({'connector': it.connector, 'traits': 34})  # as 0.3.0 wrote it
-        assert store.execute("UPDATE notes SET json = ? WHERE topic = 'peer'", [note]).rowcount == 1
-    it.mta.start().send(it.here.user('ann'), [it.here.user('team')])
-    [item] = wait_for(lambda: [i for i in it.mta.queue() if 'may run the PP MTA' in str(i)], 'it waits')
-    wait_for(lambda: 'may run the PP MTA software; if so, set extensions' in it.mta.run('health')[1],
-             'health names the setting')
-    assert not it.pp.received and not item['attempts'] and not it.mta.events(20023)
-    if cure == 'setting':
-        it.mta.ctl('set', it.connector, 'extensions=explicit')
-    else:
-        it.pp_speaks()
-    it.mta.run('queue', 'release', item['id'])
-    [copy] = it.arrived()
-    assert HISTORY in copy.extensions and not it.pp.unread
-
-
 @pytest.mark.parametrize('setting', ['all', 'explicit'])
-def test_the_setting_wins_and_ends_the_warning(link, setting):
+def test_the_setting_wins(link, setting):
     it = link(X410, extensions=setting)
     if setting == 'all':
         it.pp_speaks()
     it.source.send([it.to], LABELLED)
     assert (len(it.arrived()), len(it.pp.unread)) == ((0, 1) if setting == 'all' else (1, 0))
-    assert not it.mta.events(PERHAPS_DISCARDED)
+    assert not it.mta.events(TESTED)
 
 
 def test_only_what_the_peer_has_written_is_evidence(link):

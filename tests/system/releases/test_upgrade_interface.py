@@ -8,7 +8,7 @@ import pytest
 
 from harness.mta import wait_for
 from upgrade import aftn, commands, console, interface, openapi, recording, settings, store, swim, tours
-from upgrade.breaks import BREAKS, STORED, disagreements
+from upgrade.breaks import BREAKS, STORED, disagreements, unintended
 from upgrade.compare import narrowed
 
 LAST = recording.releases('interface.json')[-1]
@@ -31,7 +31,7 @@ def wait_for_recorded_alerts(mta):
     def rules(metrics):
         return set(metrics.get('x400d_rule_matters', {}).get('labels', []))
 
-    recorded = rules(PROMISED['metrics'])
+    recorded = set(unintended(rules(PROMISED['metrics']), 'metrics'))
     wait_for(lambda: recorded <= rules(interface.metrics(mta)), f'the alerts {sorted(recorded)}')
 
 

@@ -443,8 +443,6 @@ const char *bench_submit(struct bench *b, const struct letter *l, struct slice c
     assert(in);
     error = mta_in_envelope(in, &stored);
     assert(!error);
-    if (l->composed)
-        mta_in_composed(in);
     if (l->kind == MTS_MESSAGE)
         mta_in_content(in, content);
     id = arena_printf(&b->arena, "%s", mta_in_mts_id(in));

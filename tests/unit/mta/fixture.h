@@ -81,7 +81,6 @@ struct letter {
     int64_t deferred_ms, latest_ms; /* 0: none */
     bool return_content;
     bool disclose;
-    bool composed;
     const char *local; /* of a foreign MTA's identifier; NULL: one of its own */
 };
 /* Submits it with this content; the MTS-identifier's text, in the arena. */

@@ -20,7 +20,7 @@
 
 enum { LONG = 250000 }; /* lines: more than a portion */
 
-static const struct letter to_bob = {.recipients = {BOB}, .composed = true};
+static const struct letter to_bob = {.recipients = {BOB}};
 static const struct mta_peer paris = {.same_domain = false};
 static const struct mta_failed broke_off = {.max_attempts = 9, .text = "line broke"};
 static const struct mta_failed refused = {.max_attempts = 9, .refused = true, .text = "refused"};
@@ -104,7 +104,7 @@ static void what_waits_follows_the_connector(void **state)
     assert_true(bench_has_event(b, 20420));
 }
 
-static void a_deferred_message_stays_composed(void **state)
+static void a_deferred_message_is_converted_too(void **state)
 {
     struct bench *b = *state;
     struct letter later = to_bob;
@@ -277,12 +277,10 @@ static void an_item_may_go_while_it_is_examined(void **state)
 
 /* ---- a converted copy in a ring that its trace does not show --------------------------------- */
 
-#define RING       "/cn=the last one of the ring"
-#define ALL_TO_IA5 "{\"body-parts\": [\"ia5-text\"], \"convert-relayed\": true}"
-#define ALL_TO_P2  "{\"downgrade-content\": \"always\"}"
+#define RING      "/cn=the last one of the ring"
+#define ALL_TO_P2 "{\"downgrade-content\": \"always\"}"
 
-static const struct letter to_eva = {
-    .recipients = {EVA}, .report = MTS_NON_DELIVERY_REPORT, .composed = true};
+static const struct letter to_eva = {.recipients = {EVA}, .report = MTS_NON_DELIVERY_REPORT};
 static const struct letter relayed = {.originator = BOB, .recipients = {EVA}, .local = "noon"};
 static const struct mta_peer of_1984 = {.same_domain = true, .to_1984 = true};
 static const struct mta_peer stripped = {.same_domain = true, .internal_trace = P1_INTERNAL_NONE};
@@ -363,7 +361,7 @@ static void a_ring_is_found_if_it_is_converted_again(void **state)
     struct bench *b = *state;
     const struct slice first = bench_foreign(b, &relayed, compose(b, 1));
 
-    bench_change(b, TO_BERLIN, ALL_TO_IA5);
+    bench_change(b, TO_BERLIN, IA5_ONLY);
     assert_int_equal(bench_receive(b, TO_PARIS, first), X4_OK);
     send_to_berlin(b, &stripped);
     assert_loop_is_found(b, &stripped,
@@ -428,7 +426,7 @@ static void two_converted_texts_with_one_identifier_are_no_loop(void **state)
     struct bench *b = *state;
     const struct slice first = bench_foreign(b, &relayed, compose(b, 1));
 
-    bench_change(b, TO_BERLIN, ALL_TO_IA5);
+    bench_change(b, TO_BERLIN, IA5_ONLY);
     assert_int_equal(bench_receive(b, TO_PARIS, first), X4_OK);
     assert_slice(text_of(b, part_of(b, send_to_berlin(b, &stripped))), SLICE_LIT("Zoe\r\n"));
     assert_int_equal(
@@ -443,7 +441,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(what_waits_follows_the_connector),
-        TEST(a_deferred_message_stays_composed),
+        TEST(a_deferred_message_is_converted_too),
         TEST(a_copy_in_doubt_keeps_its_octets),
         TEST(only_terms_of_release_0_2_spell_as_it_did),
         TEST(default_terms_have_an_edition_too),

@@ -196,7 +196,7 @@ static void passing_trouble_changes_and_returns_nothing(void **state)
     struct bench *b = *state;
 
     for (int i = 0; i < 4; i++) {
-        mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS), true);
+        mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
         if (i < 2)
             relay(b);
         else
@@ -394,7 +394,7 @@ static void a_crash_changes_no_copy(void **state)
     relay(b); /* learnt while it waits */
     mta_queue_of(b->mta, TO_PARIS)->profile.elsewhere = true;
     assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), '-');
-    mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS), true);
+    mta_peer_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
     relay_with(b, LABEL_EXPLICIT);
     assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), 'S');
 }
@@ -543,45 +543,72 @@ static void peers_are_known_by_what_they_send(void **state)
     assert_true(paris->profile.elsewhere);
 }
 
-static void mail_waits_where_a_possible_pp_would_discard_it(void **state)
+static const struct mta_peer in_x410_mode = {.same_domain = true,
+                                             .internal_trace = P1_INTERNAL_ALL,
+                                             .adapt_extensions = true,
+                                             .confirms_unread = true};
+
+/* Lets the peer confirm what it is offered for so many minutes, and returns the number of tests. */
+static int count_tests(struct bench *b, const struct mta_peer *peer, int minutes)
+{
+    int tests = 0;
+
+    for (int seconds = 0; seconds < minutes * 60; seconds += 10) {
+        struct mta_out *out = bench_open(b, TO_PARIS, peer);
+
+        if (out) {
+            const struct slice octets = bench_octets(b, out);
+
+            assert_int_equal(encoding_of(octets), '-');
+            assert_true(holds(octets, SLICE_LIT("x400d-encoding-test")));
+            assert_int_equal(mts_apdu_kind(bench_decode(b, octets)), MTS_MESSAGE);
+            mta_out_sent(&out);
+            tests++;
+        }
+        bench_advance(b, 10 * 1000);
+    }
+    return tests;
+}
+
+static void mail_waits_for_a_silent_peer_that_is_tested_hourly(void **state)
 {
     struct bench *b = *state;
-    struct mta_queue *paris = mta_queue_of(b->mta, TO_PARIS);
-    struct mta_peer x410 = neighbour;
     struct mta_out *out;
 
-    x410.confirms_unread = true;
-    mta_profile_merge(&paris->profile, 1 << 5 | MTA_READS_EXPLICIT);
-    mta_profile_save(b->mta, paris);
     relay_with(b, LABEL);
+    relay_with(b, LABEL);
+    assert_int_equal(count_tests(b, &in_x410_mode, 30), 1);
     bench_restart(b);
-    assert_true(bench_has_event(b, 20960));
-    for (int i = 0; i < 12; i++) {
-        assert_null(bench_open(b, TO_PARIS, &x410));
-        bench_advance(b, 60 * 1000);
-    }
-    assert_taken(b, 'S');
-    relay_with(b, LABEL);
-    assert_int_equal(encoding_of(next(b, &x410, &out)), 'S');
+    assert_int_equal(count_tests(b, &in_x410_mode, 29), 0);
+    assert_int_equal(count_tests(b, &in_x410_mode, 10), 1);
+    assert_int_equal(bench_queued(b, TO_PARIS), 2);
+    bench_advance(b, 5 * MINUTE);
+    assert_taken(b, 'S'); /* Nothing is at risk in normal mode. */
+    assert_int_equal(encoding_of(next(b, &in_x410_mode, &out)), 'S');
     mta_out_sent(&out);
 }
 
-/* PP ends the association at the object after a probe, so a probe of ours could cost a message. */
-static void a_silent_peer_is_not_probed(void **state)
+static void only_a_user_abort_brings_a_test_in_normal_mode(void **state)
 {
     struct bench *b = *state;
-    struct mta_peer x410 = neighbour;
     struct mta_out *out;
 
-    x410.confirms_unread = true;
     relay_with(b, LABEL);
-    assert_int_equal(encoding_of(next(b, &x410, &out)), 'S');
-    mta_out_sent(&out);
-    for (int minutes = 0; minutes < 10; minutes++) {
-        bench_settle(b);
-        assert_int_equal(bench_queued(b, TO_PARIS), 0);
-        bench_advance(b, MINUTE);
+    assert_denied(b, "SSS", &hung_up);
+    for (int aborts = 0; aborts < 3; aborts++) {
+        assert_int_equal(encoding_of(next(b, &neighbour, &out)), 'S');
+        mta_out_note_user_abort(out);
+        mta_out_failed(&out, &hung_up);
+        bench_advance(b, 2000);
+        if (aborts > 0)
+            continue;
+        assert_null(bench_open(b, TO_PARIS, &neighbour));
+        assert_true(holds(next(b, &neighbour, &out), SLICE_LIT("x400d-encoding-test")));
+        mta_out_sent(&out);
+        bench_advance(b, 21 * 1000);
     }
+    assert_taken(b, 'S');
+    assert_int_equal(mta_item_count(b->mta), 0);
 }
 
 int main(void)
@@ -589,7 +616,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(contents_become_p2, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(others_stay_as_they_are, bench_setup, bench_teardown),
-        cmocka_unit_test_setup_teardown(a_silent_peer_is_not_probed, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(only_a_user_abort_brings_a_test_in_normal_mode, bench_setup,
+                                        bench_teardown),
         cmocka_unit_test_setup_teardown(passing_trouble_changes_and_returns_nothing, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(hang_ups_over_many_messages_prove_nothing, bench_setup,
@@ -618,7 +646,7 @@ int main(void)
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(peers_are_known_by_what_they_send, bench_setup,
                                         bench_teardown),
-        cmocka_unit_test_setup_teardown(mail_waits_where_a_possible_pp_would_discard_it,
+        cmocka_unit_test_setup_teardown(mail_waits_for_a_silent_peer_that_is_tested_hourly,
                                         bench_setup, bench_teardown),
     };
 

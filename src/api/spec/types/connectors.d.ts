@@ -74,17 +74,7 @@ declare namespace Api {
   interface Learned {
     domain: 'unknown' | 'own' | 'other';
     /** The envelope extensions that the remote MTA can decode. */
-    extensions: 'unknown' | 'all' | 'explicit' | 'critical';
-    /**
-     * Always false, except on nodes running release 0.3. Only that release uses tried-again-ms,
-     * sent-without-extensions and last-without-extensions-ms.
-     */
-    guessed: boolean;
-    /** When the guessed setting expires and extensions are sent normally again. */
-    'tried-again-ms'?: Instant;
-    /** The number of objects sent without their non-critical extensions since the MTA started. */
-    'sent-without-extensions': Integer;
-    'last-without-extensions-ms'?: Instant;
+    extensions: 'unknown' | 'all' | 'explicit';
   }
 
   type ConnectorState =

@@ -357,8 +357,7 @@ declare namespace Api {
     'disclose-recipients'?: boolean;
     'conversion-prohibited'?: boolean;
     'conversion-with-loss-prohibited'?: boolean;
-    /* If true, the MTA may convert body parts to types that each remote MTA accepts. Otherwise the
-     * content is treated like that of a relayed message. */
+    /** Ignored, except by a node of release 0.8, which converts only such messages. */
     composed?: boolean;
     /** If true, delivery fails for any recipient that is a distribution list. */
     'expansion-prohibited'?: boolean;

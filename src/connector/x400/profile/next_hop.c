@@ -23,7 +23,6 @@ struct mta_capabilities x400_capabilities(const struct conf_object *connector)
     struct mta_capabilities capabilities = {
         .downgrade = downgrades[conf_enum(connector, "downgrade-content")],
         .refused_forms = IPM_AS_ANY & ~conf_flags(connector, "body-parts"),
-        .convert_relayed = conf_bool(connector, "convert-relayed"),
         .learns_encoding = conf_enum(connector, "extensions") == CONF_EXTENSIONS_AUTO,
     };
 
@@ -31,7 +30,7 @@ struct mta_capabilities x400_capabilities(const struct conf_object *connector)
         if (!(taken & 1u << i))
             capabilities.refused_sets |= sets[i];
     }
-    /* The defaults of a 1984 connector must not turn any text into question marks. */
+    /* The defaults of a 1984 connector must not bounce a part that MIME can carry. */
     capabilities.keeps_unconvertible =
         !capabilities.refused_sets && conf_has_body_parts_of_1984(connector);
     return capabilities;

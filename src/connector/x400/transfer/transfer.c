@@ -478,6 +478,7 @@ void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
         .gdi = &p->remote_gdi,
         .association = a->number,
         .queue = a->connector->base.queue,
+        .is_1984 = a->mode == STACK_X410_1984,
     };
 
     a->is_receiving = true;

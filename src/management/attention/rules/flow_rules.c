@@ -208,10 +208,6 @@ static void describe_failed_transfers(const struct subject *s, struct finding *f
              t->may_be_encoding ? ". If the peer is PP 6.0 (1991), set extensions to explicit; "
                                   "for any other MTA, set it to all"
                                 : "");
-    if (!out->flow.failures && s->queue->profile.has_sent_explicit && !s->queue->profile.reads) {
-        f->needs_operator = true;
-        f->text = "Mail with extensions remains queued, because " MTA_MAY_BE_PP;
-    }
     describe_probation(s, f);
     if (t->may_be_encoding)
         offer(f, "edit", "extensions");
@@ -235,6 +231,25 @@ bool all_transfers_fail(const struct subject *s, struct finding *f)
     return true;
 }
 
+/* Such items count as failing, although no transfer of theirs has failed. */
+static bool awaits_encoding(const struct subject *s)
+{
+    const struct mta_peer_profile *profile = &s->queue->profile;
+
+    return profile->tested_ms && profile->reads == MTA_READS_UNKNOWN &&
+           !s->queue->flows[MTA_WAY_OUT].flow.failures;
+}
+
+static void describe_unknown_encoding(const struct subject *s, struct finding *f)
+{
+    f->headline = mail_headline(s, "Mail", "is waiting for a setting");
+    f->needs_operator = true;
+    f->text = "The remote MTA has not reported on a test message, so its encoding of extensions is "
+              "unknown. If it is PP 6.0 (1991), set extensions to explicit; for any other MTA, set "
+              "it to all";
+    offer(f, "edit", "extensions");
+}
+
 bool some_transfers_fail(const struct subject *s, struct finding *f)
 {
     if (!f->count || is_deferred_by_gateway(s))
@@ -245,30 +260,10 @@ bool some_transfers_fail(const struct subject *s, struct finding *f)
     else if (!is_on_probation(s))
         return false;
     f->headline = mail_headline(s, "Mail", "is not being accepted");
-    describe_failed_transfers(s, f);
-    return true;
-}
-
-bool perhaps_discarded(const struct subject *s, struct finding *f)
-{
-    const struct mta_flow *unconfirmed = &s->queue->flows[MTA_WAY_UNCONFIRMED];
-
-    if (!unconfirmed->flow.failures)
-        return false;
-    if (unconfirmed->stage == MTA_STAGE_DISCARDED) {
-        describe(s, f, unconfirmed);
-        f->headline = mail_headline(s, "Mail", "has been discarded");
-        f->text = "The peer runs the PP MTA, which acknowledges and then discards messages that it "
-                  "cannot decode. Search for event 20123 to find the lost messages. Have them "
-                  "resent, then acknowledge this alert";
-        return true;
-    }
-    offer(f, "edit", "extensions");
-    describe(s, f, unconfirmed);
-    f->headline = mail_headline(s, "Mail", "may have been discarded");
-    f->text = "In X.410 mode, the PP MTA acknowledges and then discards messages that it cannot "
-              "decode. Search for event 20123 to find the affected messages. Set extensions to "
-              "explicit for PP, and to all for any other MTA";
+    if (awaits_encoding(s))
+        describe_unknown_encoding(s, f);
+    else
+        describe_failed_transfers(s, f);
     return true;
 }
 
@@ -371,14 +366,14 @@ bool mailbox_is_full(const struct subject *s, struct finding *f)
 {
     f->part = "full";
     f->fault = TEXT("bounces-mailbox:%s", s->object->dn);
-    return s->flow->stage == MAILBOX_FULL_STAGE && describe_uncollected(s, f);
+    return s->flow->stage == MTA_STAGE_MAILBOX_FULL && describe_uncollected(s, f);
 }
 
 bool is_uncollected(const struct subject *s, struct finding *f)
 {
     if (!describe_uncollected(s, f))
         return false;
-    if (s->flow->stage == MAILBOX_FULL_STAGE) {
+    if (s->flow->stage == MTA_STAGE_MAILBOX_FULL) {
         f->is_explained = true;
         f->causes[2] = TEXT("bounces-mailbox:%s", s->object->dn);
     }

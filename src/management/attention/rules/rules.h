@@ -172,7 +172,7 @@ rule_fn stack_lacks_all_addresses, stack_lacks_address, gateway_lacks_address,
     console_lacks_address;
 rule_fn clock_has_jumped, clock_shows_downtime, database_clock_differs;
 rule_fn distress_arrived, distress_is_unconfirmed, distress_waits, commits_lost, lost_by_restore,
-    perhaps_discarded, report_overdue, in_quarantine, dead_letters;
+    report_overdue, in_quarantine, dead_letters;
 rule_fn gateway_is_stopped, gateway_is_blocked, aftn_has_alarm, aftn_holds_distress, aftn_has_cases,
     gateway_certificate_expired, gateway_certificate_is_due, gateway_is_on_loopback,
     gateway_is_silent, drop_is_silent, drop_is_stopped, drop_has_warning;

@@ -142,7 +142,7 @@ static void end_alarm_if_collected(void *ctx, const char *dn, enum mta_way way, 
     if (!o || o->class_->id != CONF_MAILBOX || way != MTA_WAY_OUT)
         return;
     /* After a restart, a mailbox counts as full until it has been measured again. */
-    if (f->stage == MAILBOX_FULL_STAGE && !quota_watch_mailboxes(u->task.c->quota_watch))
+    if (f->stage == MTA_STAGE_MAILBOX_FULL && !quota_watch_mailboxes(u->task.c->quota_watch))
         return;
     if (!json_object_get(u->late, o->dn))
         mta_flow_clear_failures(control_mta(u->task.c), f);
@@ -167,7 +167,7 @@ static void update_flows(struct uncollected *u)
         const bool is_full = x4_json_int(json_object_get(filling, dn), "full-since-ms") != 0;
 
         if (f && f->flow.failing_since_ms != json_integer_value(oldest)) {
-            mta_flow_failed(mta, f, is_full ? MAILBOX_FULL_STAGE : MTA_STAGE_TRANSFER,
+            mta_flow_failed(mta, f, is_full ? MTA_STAGE_MAILBOX_FULL : MTA_STAGE_TRANSFER,
                             is_full ? "New mail is bouncing, because the mailbox has been full"
                                     : "The oldest entry has been unread");
             f->flow.failing_since_ms = json_integer_value(oldest);

@@ -45,8 +45,6 @@ json_t *quota_watch_mailboxes(const struct quota_watch *watch);
 
 /* uncollected.c: finds the mailboxes whose mail is not being collected. */
 struct uncollected *uncollected_new(struct control *c);
-/* The stage of a mailbox's outbound flow while the mailbox is full. */
-#define MAILBOX_FULL_STAGE MTA_STAGE_DISCARDED
 
 /* sources.c: tracks the results of x400ctl sync. */
 struct task *source_watch_new(struct control *c);
