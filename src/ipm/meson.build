@@ -1,5 +1,5 @@
 lib_ipm = static_library('ipm',
-  ['convert/attachment.c', 'convert/convert.c', 'convert/earlier_spelling.c',
+  ['convert/attachment.c', 'convert/convert.c',
    'convert/heading_to_1984.c', 'convert/information_types.c', 'convert/interchange.c',
    'convert/part_frame.c', 'convert/text.c', 'convert/to_1984.c',
    'open/ats.c', 'open/edim.c', 'open/labels.c',

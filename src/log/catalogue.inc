@@ -306,6 +306,9 @@ EVENT(PERHAPS_DISCARDED, 20123, WARNING, X400,
       "It is not known which encoding of extensions the peer supports. Ask its operator which MTA software it runs. If it is PP, have the messages listed in these events resent.")
 EVENT(ENCODING_TEST, 20124, INFO, X400,
       "{mts-id}: test message for the non-existent recipient {to} queued for {connector}; the report on it will show how the peer encodes extensions", "")
+EVENT(HELD_BY_UPGRADE, 20125, WARNING, X400,
+      "{mts-id}: message held for {connector}: the peer may have received it before the upgrade, and would not recognize a newly converted copy as a duplicate",
+      "Ask the peer's operator whether the message has arrived. If so, delete the item; otherwise release it.")
 EVENT(ORIGINATOR_BORROWED, 20130, WARNING, SECURITY,
       "{mts-id}: possibly spoofed sender {originator} from {connector}: the address belongs to '{owner}'; the message is accepted because originators is not set on the connector, but the sender will not match any accept-from list (logged once an hour)",
       "Set originators on the connector to the sender addresses that this peer may use; all others are then rejected. Use * to allow any sender.")

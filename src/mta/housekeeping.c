@@ -50,7 +50,7 @@ static void clean_up(struct mta *mta)
 
     mta->clean_up_at = mta_now(mta) + (grace_ms > 0 ? grace_ms : CLEAN_UP_MS);
     mta_receipts_catch_up(mta->receipts);
-    mta_sweep_start(mta->kept_copies);
+    mta_migrate_kept_copies(mta);
     if (grace_ms > 0)
         return;
     mta_sweep_start(mta->archive_expiry);

@@ -43,8 +43,6 @@ int p1_1984_report_name(void *ctx, const struct ber_tlv *tlv, struct buf *out);
 int p1_1984_eits(void *ctx, const struct ber_tlv *tlv, struct buf *out);
 /* The same for decoded ones; false: out of memory. */
 bool p1_1984_plain_eits(struct mts_eits *eits, struct arena *arena);
-/* Is there a set of extended types that has to go? */
-bool p1_1984_has_extended(const struct p1_editor *e, const struct mts_eits *eits);
 int p1_1984_content_type(void *ctx, const struct ber_tlv *tlv, struct buf *out);
 int p1_1984_content_length(void *ctx, const struct ber_tlv *tlv, struct buf *out);
 /* Appends what goes before a content of that length to make it an EXTERNAL of type oid. */

@@ -69,11 +69,6 @@ static int built_in_of(struct slice oid)
     return oid.p[id_eit.len] < BUILT_IN_BITS ? oid.p[id_eit.len] : -1;
 }
 
-bool p1_1984_has_extended(const struct p1_editor *e, const struct mts_eits *eits)
-{
-    return e->relay->first_edition ? eits->extended.count > 0 : eits->extended.items != NULL;
-}
-
 /* An empty set of extended types goes too: 1984 has no such member. */
 bool p1_1984_plain_eits(struct mts_eits *eits, struct arena *arena)
 {
@@ -102,7 +97,7 @@ int p1_1984_eits(void *ctx, const struct ber_tlv *tlv, struct buf *out)
 
     if (error)
         return error;
-    if (p1_1984_has_extended(e, &eits) && !p1_1984_plain_eits(&eits, &e->arena))
+    if (eits.extended.items && !p1_1984_plain_eits(&eits, &e->arena))
         return X4_ENOMEM;
     return ber_encode(&ber_type_encoded_information_types, &eits, out, NULL);
 }

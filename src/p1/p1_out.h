@@ -38,9 +38,6 @@ struct p1_relay {
     bool to_1984;        /* the peer speaks 1984 P1: see p1_downgrade_check() */
     bool to_p2;          /* content type 22 becomes 2: so does the content that follows */
     bool to_p22;         /* the reverse */
-    /* The octets of release 0.2, which kept PP's explicit tag at the type of the internal trace,
-     * and an empty set of extended encoded information types in 1984 P1. */
-    bool first_edition;
 };
 
 /* Appends to out the octets of the APDU up to its content; the content_len octets of content follow

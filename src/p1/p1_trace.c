@@ -16,7 +16,7 @@ static bool is_eventful(const struct mts_passage *p)
 static int plain_1984(struct p1_editor *e, struct mts_trace_element *t)
 {
     struct mts_eits *eits = t->info.converted_eits;
-    bool extended = eits && p1_1984_has_extended(e, eits);
+    bool extended = eits && eits->extended.items;
 
     if (!extended && !slice_present(t->info.other_actions.octets))
         return X4_OK;
@@ -211,7 +211,7 @@ static int edit_internal_type(void *ctx, const struct ber_tlv *type, struct buf 
 {
     struct p1_editor *e = ctx;
 
-    if (e->relay->internal == P1_INTERNAL_ALL && !e->relay->first_edition)
+    if (e->relay->internal == P1_INTERNAL_ALL)
         return p1_put_standard_type(e, type, out);
     buf_slice(out, type->raw);
     return out->error;

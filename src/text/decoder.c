@@ -142,7 +142,7 @@ struct text_decoder text_decoder_for_registrations(const int64_t *registrations,
 void text_decoder_take_literally(struct text_decoder *d)
 {
     d->encoding = ENCODING_X400;
-    d->literal = d->settled = true;
+    d->settled = true;
     text_decoder_rewind(d);
 }
 

@@ -92,7 +92,7 @@ struct text_decoder {
     bool rivals_g0, rivals_g1, names_latin1;
     uint8_t upper_half; /* if not 0, the encoding of octets above 127, whatever is designated */
     uint8_t attempt;
-    bool labelled, x400, literal, settled;
+    bool labelled, x400, settled;
     struct text_position at;
     struct text_evidence seen;
 };
@@ -107,8 +107,7 @@ struct text_decoder text_decoder_for_set(enum charset upper, const char *fallbac
 /* Creates a decoder for general text, from the registration numbers in its parameters. */
 struct text_decoder text_decoder_for_registrations(const int64_t *registrations, size_t count,
                                                    const char *fallback);
-/* Switches a fresh X.400 decoder to the behaviour of release 0.2: the declared character set is
- * always used, and IA5 is decoded as ISO 8859-1. */
+/* Makes a fresh X.400 decoder use the declared character set, whatever the octets look like. */
 void text_decoder_take_literally(struct text_decoder *d);
 
 /* Consumes the whole input and appends UTF-8, at most three octets per input octet. The result does

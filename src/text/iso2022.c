@@ -142,40 +142,21 @@ static void obey(struct text_decoder *d, struct slice sequence)
     /* Announcers, revisions and sets of control characters change nothing that we keep. */
 }
 
-/* Carries out an escape sequence as release 0.2 did. That knew only one upper half, and any
- * sequence that did not designate G0, C0 or C1 replaced it. */
-static void obey_literally(struct text_decoder *d, struct slice sequence)
-{
-    const uint8_t target = sequence.p[0], next = sequence.p[1];
-    const uint8_t set_of_96 = target == '-' ? graphic_set_by_final(SET_96, next) : SET_UNKNOWN;
-
-    if (target == '(')
-        d->report.unknown_set |= !strchr("B@u", next);
-    else if (set_of_96 < CHARSET_COUNT || (target == ')' && next == 'v') ||
-             (target == '%' && strchr("@G", next)))
-        obey(d, sequence);
-    else if (target != '!' && target != '"')
-        designate(d, 1, SET_UNKNOWN);
-}
-
 static size_t take_escape(struct decoding *x, struct slice in)
 {
     size_t last = 1;
 
-    if (!x->decoder->literal)
-        in = slice_sub(in, 0, TEXT_LOOKAHEAD);
+    in = slice_sub(in, 0, TEXT_LOOKAHEAD);
     while (last < in.len && in.p[last] >= 0x20 && in.p[last] < 0x30)
         last++;
     if (last == in.len || in.p[last] < 0x30 || in.p[last] >= 0x7f) {
         decoding_put(x, 0);
         return 1;
     }
-    if (last == 1 && in.p[1] >> 5 == 2 && !strchr("NO", in.p[1]) && !x->decoder->literal)
+    if (last == 1 && in.p[1] >> 5 == 2 && !strchr("NO", in.p[1]))
         obey_control(x, (uint8_t)(in.p[1] + C1_BY_ESCAPE));
     else if (last == 1)
         shift(&x->decoder->at, in.p[1]);
-    else if (x->decoder->literal)
-        obey_literally(x->decoder, slice_sub(in, 1, last));
     else
         obey(x->decoder, slice_sub(in, 1, last));
     return last + 1;
@@ -214,7 +195,7 @@ static size_t take_utf8_octets(struct decoding *x, struct slice in)
 
     if (in.p[0] < 0x80 || !utf8_take(&rest, &code))
         rest = slice_from(in, 1);
-    decoding_put(x, code == UTF8_REPLACEMENT && x->decoder->literal ? 0 : code);
+    decoding_put(x, code);
     return in.len - rest.len;
 }
 
@@ -261,14 +242,13 @@ static size_t take_right(struct decoding *x, struct slice in)
         shift(&d->at, octet == SINGLE_SHIFT_2 ? 'N' : 'O');
     if (d->at.single_shift)
         return 1;
-    if (!d->literal &&
-        (set == CHARSET_T61 || (d->first_g1 == CHARSET_T61 && set != CHARSET_8859_1))) {
+    if (set == CHARSET_T61 || (d->first_g1 == CHARSET_T61 && set != CHARSET_8859_1)) {
         obey_control(x, octet);
         return 1;
     }
     /* Programs on Windows declare ISO 8859-1 but use the quotes and the euro sign of windows-1252,
      * so we read these octets as windows-1252. */
-    decoding_put(x, set == CHARSET_8859_1 && !d->literal ? code_table_at(TABLE_1252, 0, octet) : 0);
+    decoding_put(x, set == CHARSET_8859_1 ? code_table_at(TABLE_1252, 0, octet) : 0);
     return 1;
 }
 

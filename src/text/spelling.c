@@ -158,7 +158,7 @@ static const struct character *look_up(struct writing *w, uint32_t code)
     if (code && c->code == code)
         return c;
     *c = (struct character){.code = code, .spelling = spelling_of(code, &w->rules)};
-    if (!w->rules.first_edition && code >= 0x80) {
+    if (code >= 0x80) {
         c->script = script_of(code, &plain);
         c->is_number = uc_decimal_value(code) < 0;
     }
@@ -249,8 +249,7 @@ static void put_next(struct writing *w, struct slice *text)
     }
     /* After a digit the middle dot may be a decimal point as well as a multiplication sign, so it
      * becomes '?' rather than '*'. */
-    if (c->code == MIDDLE_DOT && w->after_digit && c->spelling.fit != FIT_EXACT &&
-        !w->rules.first_edition)
+    if (c->code == MIDDLE_DOT && w->after_digit && c->spelling.fit != FIT_EXACT)
         c = look_up(w, UTF8_REPLACEMENT);
     put_character(w, c);
     *text = rest;
@@ -263,7 +262,7 @@ static struct spelling_cost write_text(struct spelling_rules rules, struct slice
     struct buf normal;
 
     buf_init(&normal, utf8.len * NORMAL_GROWTH + 1);
-    if (!rules.first_edition && rules.set != CHARSET_UTF8 && may_change(utf8)) {
+    if (rules.set != CHARSET_UTF8 && may_change(utf8)) {
         spelling_normalize(utf8, &normal);
         utf8 = buf_view(&normal);
     }
@@ -364,7 +363,7 @@ static struct slice next_block(struct speller *s, struct slice utf8, bool more, 
 
 void speller_feed(struct speller *s, struct slice utf8, bool more, struct buf *out)
 {
-    const struct spelling_rules rules = {.set = s->set, .first_edition = s->first_edition};
+    const struct spelling_rules rules = {.set = s->set};
     const size_t start = out->len;
 
     if (s->set == CHARSET_UTF8) {
@@ -388,8 +387,7 @@ void speller_feed(struct speller *s, struct slice utf8, bool more, struct buf *o
 
 static void count(struct spelling_census *census, struct slice utf8)
 {
-    struct writing w = {
-        .rules = {.set = CHARSET_ASCII, .first_edition = census->speller.first_edition}};
+    struct writing w = {.rules = {.set = CHARSET_ASCII}};
 
     census->end = census->end ? census->end : 0x80;
     while (utf8.len) {
@@ -418,7 +416,7 @@ int spelling_count(struct spelling_census *census, struct slice utf8, bool more)
     int error;
 
     buf_init(&normal, text.len * NORMAL_GROWTH + 1);
-    if (!census->speller.first_edition && may_change(text)) {
+    if (may_change(text)) {
         spelling_normalize(text, &normal);
         census->normalized |= !slice_eq(text, buf_view(&normal));
         text = buf_view(&normal);
@@ -432,8 +430,7 @@ int spelling_count(struct spelling_census *census, struct slice utf8, bool more)
 
 struct spelling_cost spelling_cost_in(const struct spelling_census *census, enum charset set)
 {
-    const struct spelling_rules rules = {.set = set,
-                                         .first_edition = census->speller.first_edition};
+    const struct spelling_rules rules = {.set = set};
     struct spelling_cost cost = census->beyond;
 
     if (set == CHARSET_UTF8)

@@ -41,13 +41,10 @@ struct spelling_cost spelling_write_printable(struct slice utf8, struct buf *out
 
 enum { SPELLING_HELD = 45, SPELLING_GROWTH = 5 };
 
-/* The state for transliterating a text block by block. The caller sets the first three members and
+/* The state for transliterating a text block by block. The caller sets the first two members and
  * zeroes the rest. The struct owns no memory, and may be copied. */
 struct speller {
     enum charset set;
-    /* Transliterate as release 0.2 did: without normalising, and with fewer substitutes, all of
-     * which count as lost. */
-    bool first_edition;
     bool in_iso_2022; /* replace ESC, SO and SI with '?', as they would switch character sets */
     uint8_t held_len;
     /* The end of the previous block is buffered, because its transliteration may depend on the next
@@ -65,7 +62,7 @@ void speller_feed(struct speller *s, struct slice utf8, bool more, struct buf *o
 enum { SPELLING_COUNTED = 0x2200 };
 
 /* Counts how often each character occurs in a text, so that the best character set can be chosen.
- * Initialise all members to zero, except optionally speller.first_edition. */
+ * Initialise all members to zero. */
 struct spelling_census {
     struct speller speller;
     struct spelling_cost beyond; /* cost of the characters from SPELLING_COUNTED upwards */

@@ -21,65 +21,64 @@ static const struct substitute {
     const char16_t *characters;
     const char *text;
     enum fit fit;
-    unsigned edition;
 } substitutes[] = {
-    {u"‘’‚´", "'", FIT_SAME_MEANING, 1},
-    {u"‛′ʼ‹›", "'", FIT_SAME_MEANING, 2},
-    {u"“”„«»", "\"", FIT_SAME_MEANING, 1},
-    {u"‟″", "\"", FIT_SAME_MEANING, 2},
-    {u"‐‑–—−", "-", FIT_SAME_MEANING, 1},
-    {u"‒―⁃", "-", FIT_SAME_MEANING, 2},
-    {u"\u00a0\u202f", " ", FIT_SAME_MEANING, 1},
-    {u"\u2028\u2029", "\r\n", FIT_SAME_MEANING, 2},
-    {u"\u00ad\u034f\u200b\u2060\ufe0e\ufe0f\ufeff", "", FIT_SAME_MEANING, 2},
-    {u"\u200c\u200d\u200e\u200f", "", FIT_LOSS, 2},
-    {u"…", "...", FIT_SAME_MEANING, 1},
-    {u"•", "*", FIT_SAME_MEANING, 1},
-    {u"‣◦▪●∗", "*", FIT_SAME_MEANING, 2},
-    {u"·", "*", FIT_LOSS, 1},
-    {u"€", "EUR", FIT_SAME_MEANING, 1},
-    {u"£", "GBP", FIT_LOSS, 1},
-    {u"©", "(C)", FIT_SAME_MEANING, 1},
-    {u"®", "(R)", FIT_SAME_MEANING, 1},
-    {u"™", "(TM)", FIT_SAME_MEANING, 2},
-    {u"×", "x", FIT_SAME_MEANING, 1},
-    {u"±", "+/-", FIT_SAME_MEANING, 1},
-    {u"÷⁄∕", "/", FIT_LOSS, 2},
-    {u"≤", "<=", FIT_SAME_MEANING, 2},
-    {u"≥", ">=", FIT_SAME_MEANING, 2},
-    {u"≠", "<>", FIT_LOSS, 2},
-    {u"←", "<-", FIT_LOSS, 2},
-    {u"→", "->", FIT_LOSS, 2},
-    {u"ß", "ss", FIT_LOSS, 1},
-    {u"ẞ", "SS", FIT_LOSS, 2},
-    {u"Æ", "AE", FIT_LOSS, 1},
-    {u"æ", "ae", FIT_LOSS, 1},
-    {u"Œ", "OE", FIT_SAME_MEANING, 1},
-    {u"œ", "oe", FIT_SAME_MEANING, 1},
-    {u"Ĳ", "IJ", FIT_SAME_MEANING, 1},
-    {u"ĳ", "ij", FIT_SAME_MEANING, 1},
-    {u"Þ", "Th", FIT_LOSS, 1},
-    {u"þ", "th", FIT_LOSS, 1},
-    {u"Ø", "O", FIT_LOSS, 1},
-    {u"ø", "o", FIT_LOSS, 1},
-    {u"Ł", "L", FIT_LOSS, 1},
-    {u"ł", "l", FIT_LOSS, 1},
-    {u"ĐÐ", "D", FIT_LOSS, 1},
-    {u"đð", "d", FIT_LOSS, 1},
-    {u"Ħ", "H", FIT_LOSS, 2},
-    {u"ħ", "h", FIT_LOSS, 2},
-    {u"ı", "i", FIT_LOSS, 1},
-    {u"{", "(", FIT_LOSS, 1},
-    {u"}", ")", FIT_LOSS, 1},
-    {u"\\", "/", FIT_LOSS, 1},
+    {u"‘’‚´", "'", FIT_SAME_MEANING},
+    {u"‛′ʼ‹›", "'", FIT_SAME_MEANING},
+    {u"“”„«»", "\"", FIT_SAME_MEANING},
+    {u"‟″", "\"", FIT_SAME_MEANING},
+    {u"‐‑–—−", "-", FIT_SAME_MEANING},
+    {u"‒―⁃", "-", FIT_SAME_MEANING},
+    {u"\u00a0\u202f", " ", FIT_SAME_MEANING},
+    {u"\u2028\u2029", "\r\n", FIT_SAME_MEANING},
+    {u"\u00ad\u034f\u200b\u2060\ufe0e\ufe0f\ufeff", "", FIT_SAME_MEANING},
+    {u"\u200c\u200d\u200e\u200f", "", FIT_LOSS},
+    {u"…", "...", FIT_SAME_MEANING},
+    {u"•", "*", FIT_SAME_MEANING},
+    {u"‣◦▪●∗", "*", FIT_SAME_MEANING},
+    {u"·", "*", FIT_LOSS},
+    {u"€", "EUR", FIT_SAME_MEANING},
+    {u"£", "GBP", FIT_LOSS},
+    {u"©", "(C)", FIT_SAME_MEANING},
+    {u"®", "(R)", FIT_SAME_MEANING},
+    {u"™", "(TM)", FIT_SAME_MEANING},
+    {u"×", "x", FIT_SAME_MEANING},
+    {u"±", "+/-", FIT_SAME_MEANING},
+    {u"÷⁄∕", "/", FIT_LOSS},
+    {u"≤", "<=", FIT_SAME_MEANING},
+    {u"≥", ">=", FIT_SAME_MEANING},
+    {u"≠", "<>", FIT_LOSS},
+    {u"←", "<-", FIT_LOSS},
+    {u"→", "->", FIT_LOSS},
+    {u"ß", "ss", FIT_LOSS},
+    {u"ẞ", "SS", FIT_LOSS},
+    {u"Æ", "AE", FIT_LOSS},
+    {u"æ", "ae", FIT_LOSS},
+    {u"Œ", "OE", FIT_SAME_MEANING},
+    {u"œ", "oe", FIT_SAME_MEANING},
+    {u"Ĳ", "IJ", FIT_SAME_MEANING},
+    {u"ĳ", "ij", FIT_SAME_MEANING},
+    {u"Þ", "Th", FIT_LOSS},
+    {u"þ", "th", FIT_LOSS},
+    {u"Ø", "O", FIT_LOSS},
+    {u"ø", "o", FIT_LOSS},
+    {u"Ł", "L", FIT_LOSS},
+    {u"ł", "l", FIT_LOSS},
+    {u"ĐÐ", "D", FIT_LOSS},
+    {u"đð", "d", FIT_LOSS},
+    {u"Ħ", "H", FIT_LOSS},
+    {u"ħ", "h", FIT_LOSS},
+    {u"ı", "i", FIT_LOSS},
+    {u"{", "(", FIT_LOSS},
+    {u"}", ")", FIT_LOSS},
+    {u"\\", "/", FIT_LOSS},
 };
 
-static const struct substitute *listed(uint32_t code, bool first_edition)
+static const struct substitute *listed(uint32_t code)
 {
     for (size_t i = 0; i < sizeof(substitutes) / sizeof(substitutes[0]); i++) {
         for (const char16_t *c = substitutes[i].characters; *c; c++) {
             if (*c == code)
-                return first_edition && substitutes[i].edition > 1 ? NULL : &substitutes[i];
+                return &substitutes[i];
         }
     }
     return NULL;
@@ -137,7 +136,7 @@ static bool add_exact(struct spelling *s, uint32_t code, const struct spelling_r
     struct slice exact = slice_str(moved);
 
     /* T.61 has the ohm sign, which normalising has turned into an omega. */
-    if (t61 && code == OMEGA && !rules->first_edition)
+    if (t61 && code == OMEGA)
         code = OHM;
     if (!moved)
         exact = slice_make(octets, charset_encode(code, rules->set, octets));
@@ -194,12 +193,9 @@ static bool add(struct spelling *s, uint32_t code, const struct spelling_rules *
         return true;
     if (t61_split(code, accented))
         return add_octets(s, slice_make(&accented[1], 1), FIT_LOSS);
-    substitute = listed(code, rules->first_edition);
+    substitute = listed(code);
     if (substitute)
-        return add_octets(s, slice_str(substitute->text),
-                          rules->first_edition ? FIT_LOSS : substitute->fit);
-    if (rules->first_edition)
-        return false;
+        return add_octets(s, slice_str(substitute->text), substitute->fit);
     digit = code < 0xff10 ? uc_decimal_value(code) : -1;
     if (digit >= 0)
         return add_octets(s, slice_make(&"0123456789"[digit], 1), FIT_LOSS);

@@ -17,8 +17,7 @@ struct spelling {
 
 struct spelling_rules {
     enum charset set;
-    bool first_edition; /* see struct speller */
-    bool keeps_ascii;   /* keep ASCII codes, even those that T.61 lacks or encodes differently */
+    bool keeps_ascii; /* keep ASCII codes, even those that T.61 lacks or encodes differently */
 };
 
 struct spelling spelling_of(uint32_t code, const struct spelling_rules *rules);

@@ -26,7 +26,6 @@ static int put_edited(struct ipm_conversion *c, const struct ipm_element *elemen
                       struct buf *fields)
 {
     struct ipm_edit e = {.arena = c->arena,
-                         .first_edition = c->target.first_edition,
                          .fields = fields,
                          .dropped = &c->unwritten,
                          .all_dropped = &c->result->dropped};

@@ -42,9 +42,6 @@ struct ipm_target {
      * VDA records and UTF-16 keep their octets, as EDI interchanges always do. */
     bool preserves_text;
     bool keeps_octets; /* Every text is treated as an EDI interchange, so none is recoded. */
-    /* Decode and transliterate text as release 0.2 did, so that a message queued by that release is
-     * resent with the same octets. */
-    bool first_edition;
     struct mts_marking dropped; /* security labels removed from the envelope, to be added as text */
 };
 

@@ -281,7 +281,7 @@ static int drop_extensions(void *ctx, const struct ber_tlv *tlv, struct buf *out
             !take_fields(e, extension.value))
             e->lost = true;
     }
-    if (slice_present(subject) && !e->first_edition)
+    if (slice_present(subject))
         take_subject(e, subject);
     return X4_OK;
 }
@@ -342,10 +342,7 @@ static int edit_information_types(void *ctx, const struct ber_tlv *tlv, struct b
     struct ipm_edit *e = ctx;
     static const struct ber_edit_rule rules[] = {{BER_CONTEXT(4), drop}, {.tag = BER_TAG_NONE}};
 
-    if (!e->first_edition)
-        return ber_edit_within(e, tlv, rules, out);
-    buf_slice(out, tlv->raw);
-    return out->error;
+    return ber_edit_within(e, tlv, rules, out);
 }
 
 /* A delivery envelope has a 1984 form only if its mandatory names have one and its content type is

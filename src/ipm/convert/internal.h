@@ -82,11 +82,3 @@ void ipm_put_marking(struct ipm_conversion *c);
 /* Returns the tag of the basic body part of this type, or the tag of extended body parts if the
  * type has no basic form. */
 uint32_t ipm_basic_tag(enum ipm_extended type);
-
-/* ---- earlier_spelling.c ---------------------------------------------------------------------- */
-
-/* Decodes a general text to UTF-8 as release 0.2 did. part is the TLV of the body part. Any error
- * but X4_ENOMEM means that it is unreadable. */
-int ipm_first_edition_text(struct slice part, struct arena *arena, struct slice *out);
-/* Decodes a file's pathname, given as its GraphicStrings, to UTF-8 as release 0.2 did. */
-int ipm_first_edition_path(const struct ber_list *names, struct arena *arena, struct slice *out);

@@ -132,7 +132,6 @@ static int choose(struct ipm_conversion *c)
 static void begin_census(struct ipm_conversion *c)
 {
     memset(c->census, 0, sizeof(*c->census));
-    c->census->speller.first_edition = c->target.first_edition;
     c->text->at = 0;
 }
 
@@ -156,9 +155,7 @@ int ipm_text_step(struct ipm_conversion *c)
         return error;
     t->at = 0;
     text_decoder_rewind(&t->recoder.from);
-    t->recoder.to = (struct speller){.set = t->to.set,
-                                     .first_edition = c->target.first_edition,
-                                     .in_iso_2022 = t->to.form != IPM_AS_IA5};
+    t->recoder.to = (struct speller){.set = t->to.set, .in_iso_2022 = t->to.form != IPM_AS_IA5};
     c->result->extended |= t->to.form == IPM_AS_GENERAL_TEXT;
     ipm_frame_text(&t->frame, t->to);
     return X4_OK;
@@ -188,14 +185,11 @@ int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
     t->recoder.from = ipm_text_decoder(x->type, sets);
     error = ipm_text_octets(&c->elements, x, true, &t->octets);
     if (!error)
-        error = c->target.first_edition ? X4_ENOTFOUND
-                                        : ipm_interchange_begin(c, x, &t->octets, &t->recoder.from);
+        error = ipm_interchange_begin(c, x, &t->octets, &t->recoder.from);
     if (error != X4_ENOTFOUND)
         return error;
     if (!converts_all(&c->target, sets))
         return ipm_cannot_convert(c->result, IPM_UNKNOWN_SET);
-    if (c->target.first_edition)
-        text_decoder_take_literally(&t->recoder.from);
     t->part = *x;
     t->frame.out = c->out;
     c->text = t;

@@ -208,20 +208,6 @@ static const struct basic *find_basic(enum ipm_extended type, const struct ipm_e
     return NULL;
 }
 
-static int put_first_edition_text(struct ipm_conversion *c, const struct ipm_located *x,
-                                  struct slice tlv)
-{
-    struct slice text = SLICE_NONE;
-    const int error = ipm_first_edition_text(tlv, c->arena, &text);
-
-    if (error)
-        return error == X4_ENOMEM ? error : put_any_part(c, &x->part, x->data.oid);
-    if (charset_choose(text) != CHARSET_ASCII)
-        return put_quoted_text(c, text, charset_choose(text));
-    put_text(c, text);
-    return c->out->error;
-}
-
 int ipm_wrap_text(struct ipm_conversion *c, const struct ipm_located *x)
 {
     struct ipm_opened_part part;
@@ -233,8 +219,6 @@ int ipm_wrap_text(struct ipm_conversion *c, const struct ipm_located *x)
     if (x->part.end - x->part.at > TEXT_MAX)
         return put_any_part(c, &x->part, x->data.oid);
     error = ipm_element_load(&c->elements, &x->part, TEXT_MAX, c->arena, &tlv);
-    if (!error && c->target.first_edition)
-        return put_first_edition_text(c, x, tlv);
     if (!error)
         error = ipm_open_body_part(tlv, c->arena, &part);
     if (error)
@@ -285,10 +269,7 @@ static int describe_file(struct ipm_conversion *c, const struct ipm_located *x, 
         error = X4_EUNSUPP;
     if (error)
         return error;
-    if (parameters.file_attributes && c->target.first_edition)
-        error =
-            ipm_first_edition_path(&parameters.file_attributes->pathname.names, c->arena, &name);
-    else if (parameters.file_attributes)
+    if (parameters.file_attributes)
         name = ipm_joined(&parameters.file_attributes->pathname.names, '/', c->arena);
     if (name.len)
         put_file_name(name, type);

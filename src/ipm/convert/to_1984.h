@@ -14,7 +14,6 @@
 
 struct ipm_edit {
     struct arena *arena;
-    bool first_edition; /* see struct ipm_target */
     bool lost;
     struct buf *fields; /* receives the RFC 822 fields carried in the heading, one per line */
     struct mts_marking *dropped, *all_dropped; /* both receive the heading's security labels */

@@ -15,7 +15,6 @@ struct mta_capabilities {
     bool keeps_unconvertible;             /* likewise */
     bool preserves_text, keeps_octets;    /* likewise; set only in the rules of an item */
     bool learns_encoding;                 /* The encoding of extensions is not configured. */
-    bool first_edition; /* convert as release 0.2 did; set only for items that it queued */
 };
 
 static inline bool mta_downgrades(enum mta_downgrade downgrade, bool p1_of_1984)

@@ -396,7 +396,6 @@ static bool find_target(const struct mta_work *w, const struct mta_peer *peer,
                                .keeps_unconvertible = capabilities.keeps_unconvertible,
                                .preserves_text = capabilities.preserves_text,
                                .keeps_octets = capabilities.keeps_octets,
-                               .first_edition = capabilities.first_edition,
                                .basic_only = peer->to_p2,
                                .to_1984 = peer->to_p2 && type->built_in == MTS_CONTENT_P22};
     out->dropped = mta_labels_lost(w, peer);
@@ -450,6 +449,7 @@ struct mta_content_info mta_content_info(const struct mta_content *c)
         .len = c->sealed ? c->made.content.source.len : c->made.content.len,
         .has_other_octets = !c->sealed,
         .is_in_memory = c->in_memory,
+        .is_changed = c->made.converted || c->made.edited,
         .needs_p22 = c->made.extended,
         .types = c->types,
         .summary = c->conversion ? c->summary : NULL,

@@ -34,6 +34,7 @@ struct mta_content_info {
     uint64_t len;
     bool has_other_octets; /* if false, only the type changes, because the octets are signed */
     bool is_in_memory;     /* read it with mta_content_read() instead of a stream */
+    bool is_changed;       /* by more than the encoding of its lengths */
     bool needs_p22;
     struct slice types;  /* the converted encoded information types as a TLV, or absent */
     const char *summary; /* human-readable description of the conversion, or NULL */

@@ -9,7 +9,7 @@
 /* This layout is a stored format. 0 means that the item is a report, or was stored by a release
  * without rules. */
 enum { KNOWN = 1, DOWNGRADE_SHIFT = 1, DOWNGRADE_MASK = 3, FORMS_SHIFT = 3, SETS_SHIFT = 8 };
-/* Without this bit, copies are made exactly as release 0.2 made them. */
+/* The items of release 0.2 lack this bit; see send/migration.c. */
 enum { SECOND_EDITION = 1 << 30 };
 enum {
     SETS_MASK = 0xffff,
@@ -82,8 +82,12 @@ struct mta_capabilities mta_rules_unpack(uint32_t rules)
         .preserves_text = rules & PRESERVES_TEXT,
         .keeps_octets = rules & KEEPS_OCTETS,
         .keeps_unconvertible = rules & KEEPS_UNCONVERTIBLE,
-        .first_edition = !(rules & SECOND_EDITION),
     };
+}
+
+bool mta_rules_are_of_another_converter(const struct mta_work *w)
+{
+    return w->kind != STORE_REPORT && !(w->recipients.history.rules & SECOND_EDITION);
 }
 
 bool mta_rules_are_outdated(const struct mta_work *w)

@@ -14,6 +14,8 @@ int64_t mta_traits_of_queue(const struct mta *mta, struct mta_queue *queue);
 /* Returns the rules that are stored with the work's item. */
 uint32_t mta_rules_of(const struct mta_work *w);
 struct mta_capabilities mta_rules_unpack(uint32_t rules);
+/* Returns true if the item was queued by a release that converted contents in another way. */
+bool mta_rules_are_of_another_converter(const struct mta_work *w);
 /* Returns true if the stored rules differ from those of the current configuration. */
 bool mta_rules_are_outdated(const struct mta_work *w);
 /* Returns true if the stored rules must not change, because the next hop may already have all or

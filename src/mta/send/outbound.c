@@ -94,7 +94,6 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
             !made_here && (peer->trace_withheld || !mts_trace_ends_with(trace, &peer->own->gdi)),
         .add_internal = !made_here,
         .internal = peer->internal_trace,
-        .first_edition = o->rules && mta_rules_unpack(o->rules).first_edition,
         .recipients = w->recipients.index,
         .recipient_count = w->recipients.count,
         .drop_others = drops_others(env ? mta_work_abridged(w) : NULL, peer),
@@ -259,12 +258,12 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
         mta_damage_set_aside(mta, item, error);
         return MTA_OUT_FAILED;
     }
-    /* A test that is a probe was queued by release 0.3. It is not sent, and nothing replaces it. */
-    decided = !error && w->kind == STORE_PROBE && mta_is_encoding_test(w);
-    if (!error && !decided) {
+    if (!error) {
         adapted = mta_peer_adapt(asked, w);
         peer = mta_peer_for(asked, w);
         error = mta_peer_check(w, &peer, &converted, &decided);
+        if (!error && !decided && !adapted)
+            decided = mta_migrate_item(w, &peer, converted);
         if (!error && !decided && adapted) {
             mta_enqueue_again(w);
             decided = true;

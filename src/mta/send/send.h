@@ -19,6 +19,7 @@
 struct mta_send {
     struct list unfinished_deletes; /* pending deletions of sent items; see item_delete.c */
     int64_t retry_deletes_at;       /* wall clock */
+    bool is_migrated; /* A pass since the start has found no kept copy; see migration.c. */
 };
 
 /* ---- prefetch.c ------------------------------------------------------------------------------ */
@@ -45,8 +46,14 @@ int mta_courtesy_copy_form(struct mta_work *w, struct slice *stored);
  * item is then back in its queue, and a test message has been queued if one was due. */
 bool mta_awaits_encoding(struct mta_work *w, const struct mta_peer *peer);
 
-/* ---- kept_copies.c --------------------------------------------------------------------------- */
+/* ---- migration.c ----------------------------------------------------------------------------- */
 
+/* Called when the copy of an item is about to be made. Returns true if the item is of an old format
+ * and must not be sent. The work then holds what replaces it. */
+bool mta_migrate_item(struct mta_work *w, const struct mta_peer *peer,
+                      const struct mta_content *converted);
+/* Part of housekeeping: sweeps the mailbox of kept copies until it is empty. */
+void mta_migrate_kept_copies(struct mta *mta);
 extern const struct mta_sweep_ops mta_kept_copies;
 
 /* ---- item_delete.c --------------------------------------------------------------------------- */

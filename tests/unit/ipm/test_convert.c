@@ -44,11 +44,7 @@ static void old_terms_give_the_old_octets(void **state)
 
     (void)state;
     assert_same(text_for(latin, (struct ipm_target){ONLY_IA5}), S("10^3 5EUR"));
-    assert_same(text_for(latin, (struct ipm_target){ONLY_IA5, .first_edition = true}), S("10? 5?"));
     assert_same(text_for(utf8, (struct ipm_target){IPM_AS_IA5 | IPM_AS_GENERAL_TEXT}), S("ä"));
-    assert_same(text_for(utf8, (struct ipm_target){IPM_AS_IA5 | IPM_AS_GENERAL_TEXT,
-                                                   .first_edition = true}),
-                S("Ã¤"));
 }
 
 static void an_interchange_keeps_its_octets_or_does_not_go(void **state)
@@ -63,8 +59,6 @@ static void an_interchange_keeps_its_octets_or_does_not_go(void **state)
                 S("UNB+UNOC:3\xfc\n"));
     assert_int_equal(try_convert(latin, (struct ipm_target){IPM_AS_ANY & ~IPM_AS_IA5}), X4_EUNSUPP);
     assert_int_equal(result.obstacle, IPM_NO_ATTACHMENT_ACCEPTED);
-    assert_same(text_for(latin, (struct ipm_target){ONLY_IA5, .first_edition = true}),
-                S("UNB+UNOC:3u\n"));
     assert_same(text_for(ascii, (struct ipm_target){IPM_AS_IA5}), S("UNB+UNOB:3#\n"));
     assert_non_null(slice_find(
         text_for(latin, (struct ipm_target){.to_1984 = true}),

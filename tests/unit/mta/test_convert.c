@@ -4,6 +4,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
+#include "cached.h"
 #include "ipm/convert/convert.h"
 #include "ipm/open/open.h"
 #include "memory_store/shared.h"
@@ -136,36 +137,61 @@ static void a_copy_in_doubt_keeps_its_octets(void **state)
     }
 }
 
-/* What the first edition gives is tested in tests/unit/ipm/test_convert.c. */
-static void only_terms_of_release_0_2_spell_as_it_did(void **state)
+/* Gives the only item the rules that release 0.2 stored, and restarts in the middle of its
+ * transfer. */
+static void leave_item_of_release_0_2(struct bench *b, int64_t rules)
 {
-    enum { IA5_ONLY_IN_RELEASE_0_2 = 0xf1 };
-    const struct mta_capabilities old = mta_rules_unpack(IA5_ONLY_IN_RELEASE_0_2);
-    const struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = SLICE_LIT("10³")};
-    struct bench *b = *state;
-    struct buf content;
+    struct mta_out *out = open_copy(b, &paris);
+    struct store_item row = *mta_out_item(out)->rows->row;
+    struct store_txn *txn = store_begin(b->mta->store);
+    struct mta_recipients recipients;
 
-    assert_true(old.first_edition);
-    assert_int_equal(old.refused_forms, IPM_AS_ANY & ~IPM_AS_IA5);
-    buf_init(&content, LIMIT_ENVELOPE);
-    assert_int_equal(
-        ipm_compose(&(struct ipm_message){.this_ipm.local = "1", .parts = &part, .part_count = 1},
-                    &content),
-        X4_OK);
-    bench_change(b, TO_PARIS, IA5_ONLY);
-    bench_submit(b, &to_bob, arena_adopt(&b->arena, &content));
-    assert_slice(text_of(b, part_of(b, transfer(b, NULL))), SLICE_LIT("10^3"));
+    assert_int_equal(mta_item_read(mta_out_item(out), &b->arena, &recipients), X4_OK);
+    recipients.history.rules = rules;
+    recipients.history.form = 0;
+    row.recipients = mta_recipients_write(&b->arena, &recipients);
+    store_set_item(txn, &row);
+    store_commit(&txn, NULL, NULL);
+    bench_settle(b);
+    mta_out_failed(&out, &(struct mta_failed){.what = MTA_FAIL_ABANDON, .text = "killed"});
+    bench_restart(b);
 }
 
-static void default_terms_have_an_edition_too(void **state)
+static void an_item_of_release_0_2_is_held_only_if_it_needs_conversion(void **state)
 {
-    enum { DEFAULTS_IN_RELEASE_0_2 = 1 };
+    enum { DEFAULTS = 1, IA5_ONLY_RULES = 0xf1 };
+    struct bench *b = *state;
+    const struct mta_queue *queue;
+
+    submit(b, &to_bob, 1);
+    leave_item_of_release_0_2(b, DEFAULTS);
+    assert_string_equal(part_of(b, transfer(b, NULL))->about.type, "general-text");
+    bench_change(b, TO_PARIS, IA5_ONLY);
+    submit(b, &to_bob, 1);
+    leave_item_of_release_0_2(b, IA5_ONLY_RULES);
+    assert_null(bench_open(b, TO_PARIS, &paris));
+    bench_settle(b);
+    assert_true(bench_has_event(b, 20125));
+    bench_restart(b);
+    queue = mta_find_queue(b->mta, TO_PARIS);
+    assert_int_equal(queue->held_count, 1);
+    assert_int_equal(
+        mta_release(b->mta,
+                    cached(b->mta, LIST_ITEM(queue->held.next, struct mta_item, in_place)->id),
+                    false, MTA_NO_CALLBACK),
+        X4_OK);
+    bench_settle(b);
+    assert_slice(text_of(b, part_of(b, transfer(b, NULL))), SLICE_LIT("Zoe\r\n"));
+    assert_int_equal(mta_item_count(b->mta), 0);
+}
+
+static void a_downgrade_keeps_the_subject(void **state)
+{
     const struct ipm_message m = {.this_ipm.local = "1", .subject = "Счёт"};
     struct bench *b = *state;
     struct mta_out *out;
     struct buf content;
 
-    assert_true(mta_rules_unpack(DEFAULTS_IN_RELEASE_0_2).first_edition);
     buf_init(&content, LIMIT_ENVELOPE);
     assert_int_equal(ipm_compose(&m, &content), X4_OK);
     bench_submit(b, &to_bob, arena_adopt(&b->arena, &content));
@@ -443,8 +469,8 @@ int main(void)
         TEST(what_waits_follows_the_connector),
         TEST(a_deferred_message_is_converted_too),
         TEST(a_copy_in_doubt_keeps_its_octets),
-        TEST(only_terms_of_release_0_2_spell_as_it_did),
-        TEST(default_terms_have_an_edition_too),
+        TEST(an_item_of_release_0_2_is_held_only_if_it_needs_conversion),
+        TEST(a_downgrade_keeps_the_subject),
         TEST(downgrading_is_among_the_terms),
         TEST(terms_end_with_the_doubt),
         TEST(old_terms_return_nothing),

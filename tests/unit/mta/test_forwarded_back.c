@@ -69,6 +69,14 @@ static void bob_sends(struct bench *b, const char *exempted)
     assert_int_equal(bench_receive(b, TO_PARIS, encode_changed(b, apdu)), X4_OK);
 }
 
+/* A content that is not in memory is first examined for a 1984 peer. */
+static struct slice send_to_berlin(struct bench *b)
+{
+    const struct slice octets = bench_send_1984(b, TO_BERLIN);
+
+    return slice_present(octets) ? octets : bench_send_1984(b, TO_BERLIN);
+}
+
 /* Berlin sends Eva's copy to this address. `deferred_until` is a UTCTime, or absent. */
 static void forward_back(struct bench *b, const char *to, struct slice deferred_until)
 {
@@ -76,7 +84,7 @@ static void forward_back(struct bench *b, const char *to, struct slice deferred_
                                         .mta_name = SLICE_LIT("BERLIN")};
     const struct mts_passage passage = {
         .own = &berlin, .arrival_ms = bench_now(b), .deferred_ms = MTS_NO_TIME};
-    struct mts_apdu *apdu = bench_decode(b, bench_send_1984(b, TO_BERLIN));
+    struct mts_apdu *apdu = bench_decode(b, send_to_berlin(b));
     struct mts_envelope *env = &apdu->message.envelope;
     struct mts_recipient *eva = env->recipients.items;
     struct ber_list dropped = {.count = 0};

@@ -362,6 +362,7 @@ static void a_probe_of_release_0_3_is_not_sent(void **state)
     assert_int_equal(bench_receive(b, TO_BERLIN, bench_encoded(b, &ber_type_mts_apdu, apdu)),
                      X4_OK);
     assert_int_equal(bench_queued(b, TO_PARIS), 1);
+    assert_null(bench_open(b, TO_PARIS, &neighbour)); /* This only claims its passage. */
     assert_null(bench_open(b, TO_PARIS, &neighbour));
     bench_settle(b);
     assert_int_equal(mta_item_count(b->mta), 0);

@@ -146,29 +146,6 @@ static void members_get_their_1984_form(void **state)
     }
 }
 
-static void the_first_edition_keeps_empty_sets_of_extended_types(void **state)
-{
-    static const uint32_t recipients[] = {0};
-    struct fixture *f = *state;
-    const struct mts_identity own = identity("GB", "OWN", "m1");
-    const struct mts_passage passage = {.own = &own, .arrival_ms = NOW, .deferred_ms = MTS_NO_TIME};
-    const struct p1_relay relay = {.passage = &passage,
-                                   .recipients = recipients,
-                                   .recipient_count = 1,
-                                   .to_1984 = true,
-                                   .first_edition = true};
-    const struct slice stored =
-        message(f, AROUND(NAME(""), "65{ 80{0520} a400 } 460116",
-                          TRACE_WITH("80{'261122170000Z'} 820100 65{ 80{0520} a400 }"),
-                          RECIPIENT(NAME(""), "")));
-    struct ber_tlv apdu;
-
-    assert_int_equal(ber_single(stored, &apdu), X4_OK);
-    buf_reset(&f->out);
-    assert_int_equal(p1_out_prefix(stored, 0, &relay, &f->out), X4_OK);
-    assert_non_null(slice_find(buf_view(&f->out), apdu.value));
-}
-
 /* R9.2; X.411: the content is then the encoding of an EXTERNAL. */
 static void an_extended_content_type_becomes_external(void **state)
 {
@@ -400,7 +377,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(members_get_their_1984_form),
-        TEST(the_first_edition_keeps_empty_sets_of_extended_types),
         TEST(own_elements_have_no_flags),
         TEST(an_extended_content_type_becomes_external),
         TEST(a_probe_for_it_asks_for_the_longer_content),

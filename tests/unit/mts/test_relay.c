@@ -348,7 +348,7 @@ static const struct {
     {P1_INTERNAL_NONE, true, MTS_REDIRECTED, ""},
 };
 
-static void the_first_edition_keeps_the_tag_of_pp(void **state)
+static void the_internal_trace_loses_the_tag_of_pp(void **state)
 {
     struct fixture *f = *state;
     struct scene *s = scene(f);
@@ -357,9 +357,6 @@ static void the_first_edition_keeps_the_tag_of_pp(void **state)
     s->relay.internal = P1_INTERNAL_ALL;
     assert_int_equal(relay_error(f, s, stored), X4_OK);
     assert_null(slice_find(buf_view(&f->out), explicit));
-    s->relay.first_edition = true;
-    assert_int_equal(relay_error(f, s, stored), X4_OK);
-    assert_non_null(slice_find(buf_view(&f->out), explicit));
 }
 
 static void internal_trace_leaves_as_the_policy_says(void **state)
@@ -619,7 +616,7 @@ int main(void)
         TEST(reroutes_are_told),
         TEST(missing_trace_is_repaired),
         TEST(full_trace_is_an_error),
-        TEST(the_first_edition_keeps_the_tag_of_pp),
+        TEST(the_internal_trace_loses_the_tag_of_pp),
         TEST(internal_trace_leaves_as_the_policy_says),
         TEST(extension_type_of_1991_stays_as_it_came),
         TEST(internal_trace_of_our_domain_gets_the_type_of_x411),

@@ -233,7 +233,6 @@ static void teletex_with_controls_and_wrong_octets(void **state)
         {S("\340\261\260"), "\u2126±°", false},
         {S("Müller"), "Müller", false},
     };
-    struct text_decoder first_edition = text_decoder_for_set(CHARSET_T61, NULL);
 
     (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
@@ -242,9 +241,6 @@ static void teletex_with_controls_and_wrong_octets(void **state)
         assert_holds(&made, slice_str(cases[i].text), r.charset);
         assert_int_equal(text_is_doubtful(&r), cases[i].doubtful);
     }
-    text_decoder_take_literally(&first_edition);
-    (void)decode(first_edition, S("\x1b[4m1\2143"));
-    assert_holds(&made, S("4m1�3"), "the first edition");
 }
 
 /* ---- properties ------------------------------------------------------------------------------ */

@@ -71,16 +71,6 @@ static void a_limit_cuts_no_character(void **state)
     assert_holds(&made, S("a"), "limit");
 }
 
-/* Copies that were in doubt during an upgrade depend on these octets. */
-static void the_first_edition_stays(void **state)
-{
-    struct speller s = {.set = CHARSET_ASCII, .first_edition = true};
-
-    (void)state;
-    speller_feed(&s, S("10³ 1½ u\u0308 ệ é €–™\u00ad 3·5"), false, &made);
-    assert_holds(&made, S("10? 1? u? ? e EUR-?? 3*5"), "first edition");
-}
-
 static struct spelling_cost spell_in_blocks(enum charset set, size_t longest, struct buf *out)
 {
     struct spelling_census *census = calloc(1, sizeof(*census));
@@ -139,8 +129,9 @@ static void there_and_back_or_told(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(good_substitutes_are_no_losses), TEST(numbers_say_the_same),
-        TEST(a_limit_cuts_no_character),      TEST(the_first_edition_stays),
+        TEST(good_substitutes_are_no_losses),
+        TEST(numbers_say_the_same),
+        TEST(a_limit_cuts_no_character),
         TEST(there_and_back_or_told),
     };
 
