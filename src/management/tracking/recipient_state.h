@@ -12,6 +12,7 @@ struct recipient_state {
     int rank;               /* of the record that has set the step in json */
     const json_t *decisive; /* see tracked_message_decisive() */
     int64_t number;
+    bool is_in_local_mailbox;
     enum mts_recipient_role role;
     enum mts_result result;
     bool was_addressed_again, was_in_doubt; /* as in struct mts_recipient_outcome */

@@ -103,6 +103,11 @@ int summary_show(struct tracked_message *m, struct mts_message_evidence *e, stru
     struct mts_message_summary summary;
     json_int_t specified_count = 0;
 
+    /* A mailbox that keeps a message and forwards a copy has it, whatever becomes of the copy. */
+    for (size_t i = 0; i < recipient_state_count(m); i++) {
+        if (recipient_state_at(m, i)->is_in_local_mailbox)
+            e->recipients[i].has_failed_member = false;
+    }
     if (!lists || arena->full || mts_summarize(e, lists, list_count, arena, &summary))
         return X4_ENOMEM;
     m->state = summary.state;

@@ -236,6 +236,7 @@ static void note_outcome(struct recipient_state *r, const struct meaning *m,
     if (r->rank > m->rank)
         return;
     r->rank = m->rank;
+    r->is_in_local_mailbox = m->rank == RANK_DELIVERED;
     set_outcome(r->json, m, detail, t->time_ms);
 }
 
