@@ -55,6 +55,8 @@ BREAKS = {
     'Tracking keeps 62 days': [('classes', 'tracking-retention/default')],
     'The mail API has new words for the delivery status': [
         (part, r'/status .*\.status: (relayed|expanded|failed) is gone') for part in ('api', 'mail-api')],
+    'x400drop shows `pending` while x400d has a file': [],
+    'x400drop keeps all failures in the folder `failed`': [],
     'Tracking has five outcomes': [
         ('filters', 'outcome/words: on-its-way is gone'), ('api', r'/v1/track.*\.outcome: [a-z-]+ is gone')],
     'Undocumented names and values of old releases are gone': [
