@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks';
 import { call } from '../../api';
 import { plural } from '../../format';
 import type { Need } from '../../session';
-import { attempt, Button, Dialog, Field, SelectField, TextField, toast } from '../../ui';
+import { attempt, Button, Dialog, SelectField, TextArea, TextField, toast } from '../../ui';
 import { changeOf } from '../changes/change';
 import { ChangeDialog } from '../changes/edit';
 import { applyCommand, asYaml } from '../directory/values';
@@ -80,17 +80,7 @@ export function DraftDialog({ gateway, action, about, onClose }: ActionProps) {
             <TextField label="Originator" {...bind('originator')} />
             <TextField label="Optional data" {...bind('optional-data')} />
           </div>
-          <Field label="Text">
-            {(control) => (
-              <textarea
-                {...control}
-                class="aftn-text"
-                rows={6}
-                value={draft.text}
-                onInput={(event) => bind('text').onChange(event.currentTarget.value)}
-              />
-            )}
-          </Field>
+          <TextArea label="Text" class="aftn-text" rows={6} {...bind('text')} />
           {draft.text && (action.action !== 'correct' || Object.keys(changes).length > 0) && (
             <OrderPreview
               gateway={gateway}

@@ -5,8 +5,8 @@ import { call } from '../../api';
 import { count, nameOf, plural } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
-import { Button, Dialog, ErrorNotice, Field, Grid, Section, toast, type Column } from '../../ui';
-import { RecipientInput } from '../directory/widgets/recipient';
+import { Button, Dialog, ErrorNotice, Grid, Section, toast, type Column } from '../../ui';
+import { RecipientField } from '../directory/widgets/recipient';
 import { Confirm } from '../bulk/confirm';
 import { summarize } from '../bulk/plan';
 import { mailboxChanges } from './draft';
@@ -48,18 +48,13 @@ function GiveDialog({ orphans, onClose }: Asking) {
       onClose={onClose}
       submit={{ label: 'Move', run, disabled: !target.trim() && 'Enter a mailbox name' }}
     >
-      <Field label="Target mailbox">
-        {(control) => (
-          <RecipientInput
-            label="Target mailbox"
-            kinds={['mailbox']}
-            control={control}
-            dn={orphans.mailbox}
-            text={target}
-            onChange={setTarget}
-          />
-        )}
-      </Field>
+      <RecipientField
+        label="Target mailbox"
+        kinds={['mailbox']}
+        dn={orphans.mailbox}
+        text={target}
+        onChange={setTarget}
+      />
     </Dialog>
   );
 }
