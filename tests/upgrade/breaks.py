@@ -68,6 +68,8 @@ BREAKS = {
     'A message that may have left has exit status 8': [],
     'A held repeat never leaves by itself': [],
     'A store that has been copied is refused': [],
+    "A pause no longer replaces maintenance or another user's pause": [],
+    'The last administrator needs a password or certificate': [],
     'A restart cancels a delayed deletion': [],
     '`mailbox delete MAILBOX --filter` reports like other bulk commands': [],
 }
