@@ -3,8 +3,8 @@
 declare namespace Api {
   /** A time series. Value i covers the interval that starts at from-ms + i * step-s * 1000. */
   interface Series {
-    "from-ms": Instant;
-    "step-s": Integer;
+    'from-ms': Instant;
+    'step-s': Integer;
     points: Integer;
     /**
      * Counts per interval: received and sent. Series for the whole MTA also include submitted,
@@ -28,8 +28,8 @@ declare namespace Api {
 
   interface PeakDay {
     /** The day (YYYY-MM-DD, in UTC) with the most messages received and sent, and their number. */
-    "peak-day"?: string;
-    "peak-day-messages": Integer;
+    'peak-day'?: string;
+    'peak-day-messages': Integer;
   }
 
   interface PartnerTraffic extends PeakDay {
@@ -47,21 +47,21 @@ declare namespace Api {
      */
     received: Integer;
     sent: Integer;
-    "octets-in": Integer;
-    "octets-out": Integer;
+    'octets-in': Integer;
+    'octets-out': Integer;
     /**
      * Messages by the priority of their envelope. Reports, probes, and traffic that was recorded
      * before release 0.6 are not included.
      */
-    "urgent-in": Integer;
-    "normal-in": Integer;
-    "non-urgent-in": Integer;
-    "urgent-out": Integer;
-    "normal-out": Integer;
-    "non-urgent-out": Integer;
+    'urgent-in': Integer;
+    'normal-in': Integer;
+    'non-urgent-in': Integer;
+    'urgent-out': Integer;
+    'normal-out': Integer;
+    'non-urgent-out': Integer;
     /** The number of failed inbound connections and transfers. */
-    "failures-in": Integer;
-    "failures-out": Integer;
+    'failures-in': Integer;
+    'failures-out': Integer;
     /**
      * The number of recipients rejected on arrival in mail from the partner. `returned` counts
      * undeliverable recipients in mail to the partner.
@@ -74,14 +74,14 @@ declare namespace Api {
      * The mean time from arrival at this MTA, or from the deferred delivery time, until the partner
      * accepted the message.
      */
-    "mean-delay-ms"?: Integer;
-    "longest-delay-ms"?: Integer;
+    'mean-delay-ms'?: Integer;
+    'longest-delay-ms'?: Integer;
     /**
      * The start of the busiest hour (RFC 3339). peak-messages is the number of messages received
      * and sent in that hour.
      */
-    "peak-hour"?: string;
-    "peak-messages": Integer;
+    'peak-hour'?: string;
+    'peak-messages': Integer;
   }
 
   interface Traffic extends PeakDay {
@@ -94,7 +94,7 @@ declare namespace Api {
 
   interface ShiftLine {
     /** For an alert, its start, which may be before the period. */
-    "time-ms": Instant;
+    'time-ms': Instant;
     /** For an alert, the highest severity that it has reached. */
     severity?: AlertSeverity;
     /** The severity of an alert, the number and count of an event, or the operator. */
@@ -104,11 +104,11 @@ declare namespace Api {
     note: string;
     /** True for an alert that is still open, or for events that are not acknowledged. */
     open?: boolean;
-    "mts-id"?: string;
+    'mts-id'?: string;
   }
 
   interface ShiftPart {
-    name: "alerts" | "warnings" | "actions" | "comments";
+    name: 'alerts' | 'warnings' | 'actions' | 'comments';
     title: string;
     /** A filter for the events that the lines are made from. */
     filter: string;
@@ -123,8 +123,8 @@ declare namespace Api {
      * The period, which includes from-ms but not to-ms. Both are rounded down to the minute, or to
      * the hour if the period began more than 31 days ago.
      */
-    "from-ms": Instant;
-    "to-ms": Instant;
+    'from-ms': Instant;
+    'to-ms': Instant;
     /**
      * received, submitted, sent, delivered, not-delivered, bounced-here, bounced-at-partners and
      * most-queued. Deliveries and bounces count recipients.
@@ -136,8 +136,8 @@ declare namespace Api {
   }
 
   interface Routes {
-    "GET /v1/shift-report": { answer: ShiftReport };
-    "GET /v1/series": { answer: Series };
-    "GET /v1/traffic": { answer: Traffic };
+    'GET /v1/shift-report': { answer: ShiftReport };
+    'GET /v1/series': { answer: Series };
+    'GET /v1/traffic': { answer: Traffic };
   }
 }
