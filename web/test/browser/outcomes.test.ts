@@ -24,6 +24,7 @@ test('Track summarises lists, and hides neither a failure nor a redirection', as
 
   await otto.click(otto.row('away'));
   await otto.sees(/^Redirected to .*bob/);
+  await otto.open('/track');
   await otto.click(otto.row('mixed'));
   await otto.sees(otto.role('listitem').filter({ hasText: /^not delivered.*gone/ }));
   await otto.sees('Resend it only to those that failed');
