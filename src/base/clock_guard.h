@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Protects queued mail and records from a wall clock that is wrong for a while
- * (docs/reference/clock.md). Every program that deletes or times out anything by its age has one
+ * (docs/internals/clock.md). Every program that deletes or times out anything by its age has one
  * guard, and takes the time for those decisions from it.
  *
  * The guard compares the wall clock with the monotonic clock, and at startup with the last time

@@ -224,7 +224,7 @@ EVENT(STORE_WRITE_FAILED, 20054, ERROR, INTERNAL,
       "writing to store {store} failed: {detail}", "Check the disk.")
 EVENT(PATH_DISPLACED, 20055, ERROR, SYSTEM,
       "{path} {detail}",
-      "Check the mounts with findmnt, and restore the original directory. See docs/reference/directories.md.")
+      "Check the mounts with findmnt, and restore the original directory. See docs/guide/troubleshooting.md.")
 EVENT(PATH_IN_USE, 20056, INFO, SYSTEM,
       "{path} {detail}", "")
 EVENT(WRONG_SELECTOR, 20058, WARNING, FIELD,

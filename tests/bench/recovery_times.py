@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """How long mail pauses on the complete site after a crash, a planned move and a power failure. Both partners
-are x400d. The result is the table in docs/reference/interruptions.md. It needs root."""
+are x400d. The result is the table in docs/reference/sizing.md. It needs root."""
 import collections
 import contextlib
 import fnmatch

@@ -52,14 +52,14 @@ class Kind(enum.Enum):
 class Exemption(enum.Enum):
     """The only exceptions to the rules. Each names the page of the manual that documents it, and words from
     that page."""
-    DISTRESS = 'docs/reference/conformance.md', 'are deliberately resent'
-    CRASH = 'docs/reference/conformance.md', 'if x400d crashes before recording that confirmation'
+    DISTRESS = 'docs/reference/outcomes.md', 'are deliberately resent'
+    CRASH = 'docs/reference/outcomes.md', 'if x400d crashes before recording that confirmation'
     RESTORE = 'docs/guide/backup.md', 'Messages that were queued when the backup was taken are sent again'
     # The sender is told that the message may or may not have been accepted.
     IN_DOUBT = 'docs/guide/provider.md', 'P7 offers no way to find out whether the provider accepted it'
     # These two affect only the order.
     HELD_BY_BROKER = 'docs/guide/swim.md', 'redelivers it only after that connection times out'
-    REPEATED_ON_REQUEST = 'docs/reference/conformance.md', 'Later messages can overtake the repetition'
+    REPEATED_ON_REQUEST = 'docs/reference/outcomes.md', 'Later messages can overtake the repetition'
 
 
 @dataclasses.dataclass

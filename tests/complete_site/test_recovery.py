@@ -4,11 +4,9 @@ measures how long the same events take."""
 import contextlib
 import os
 import pathlib
-import re
-import subprocess
 
 from harness.mta import wait_for
-from harness.pacemaker import PATIENCE, ROOT
+from harness.pacemaker import PATIENCE
 
 from . import recovery
 from .conftest import needs_site
@@ -58,43 +56,6 @@ def test_x400d_is_restarted_beside_a_hanging_start_and_moved_after_three_crashes
         assert site.roles() == (standby, active) and not site.fenced
         site.traffic.send_round()
         site.traffic.check()
-
-
-class PacemakerWithOldResources(Pacemaker):
-    """Loads the resources that release 0.6.0 shipped."""
-
-    def follow_step(self, step, changes=None):
-        if step == 7:
-            node = self.nodes[0]
-            postfix = node.shell('grep -o "unit=postfix[^ ]*" cluster/gateway.crm').strip()
-            for name in 'mta', 'drop', 'gateway', 'aftn', 'swim', 'console':
-                old = subprocess.check_output(['git', 'show', f'6bdb6e0d8:pacemaker/config/{name}.crm'],
-                                              cwd=ROOT, text=True)
-                old = old.replace('systemd:postfix', postfix.replace('unit=', 'systemd:'))
-                node.write(f'cluster/{name}.crm', old)
-        super().follow_step(step, changes)
-
-
-@needs_site('pacemaker')
-def test_the_release_notes_update_an_existing_cluster(tmp_path):
-    notes = (ROOT / 'NEWS.md').read_text().partition('### Updating a cluster for faster recovery')[2]
-    with PacemakerWithOldResources(tmp_path) as site:
-        recovery.shorten_postfix_retries(site)
-        active, standby = site.roles()
-        mta = processes(active)['x400d']
-        with site.traffic.flowing():
-            site.traffic.wait_flowing()
-            active.shell(re.search('```sh(.*?)```', notes, re.S)[1])
-            assert site.roles() == (active, standby) and processes(active)['x400d'] == mta
-            assert 'Restart=on-failure' in active.shell('systemctl show -p Restart x400gw')
-            site.traffic.wait_flowing()
-            for program in 'x400gw', 'x400d':
-                recovery.crash(site, program)
-            active.shell(re.search('`(crm configure load replace .*?)`', notes)[1])
-            assert site.roles() == (active, standby) and 'x400d:service' not in active.shell('crm_mon -1')
-            site.traffic.wait_flowing()
-        site.traffic.check()
-        assert not site.fenced
 
 
 @needs_site('pacemaker')

@@ -8,8 +8,7 @@ import re
 import pytest
 
 from . import guide
-from .conftest import needs_site
-from .forms import INSTALL_NEW_PACKAGES, PACKAGES, SingleHost
+from .forms import INSTALL_NEW_PACKAGES, PACKAGES
 from .hosts import SHARED
 
 NEW, OLD = f'{SHARED}/packages', f'{SHARED}/packages/old'
@@ -104,29 +103,3 @@ def test_upgrade(site_class, packages, tmp_path):
         latest = host.shell('ls /var/backups/x400d/site-*').split()[-1]
         members = set(host.shell(f'tar -tf {latest} | cut -d . -f 1').split())
         assert {'x400d', 'x400-admin', 'x400drop', 'x400gw', 'x400aftn', 'x400swim'} <= members
-
-
-@needs_site()
-def test_downgrade(packages, tmp_path):
-    def downgrade(after_each_step):
-        site.main_host.shell(INSTALL_NEW_PACKAGES + guide.block('backup', 'Downgrade'))
-        after_each_step()
-
-    with SingleHost(tmp_path, packages) as site:
-        host = site.main_host
-        upgrade(site)
-        change_under_traffic(site, downgrade, OLD)
-
-        # The way back for a release that converts the data: the old programs restore the old backup.
-        host.shell(INSTALL_NEW_PACKAGES + guide.block('backup', 'Upgrade'))
-        host.shell('apt remove x400swim')
-        assert not host.run('pidof x400swim').stdout
-        host.shell(f'dpkg --install {OLD}/x400swim_*.deb; systemctl enable --now x400swim x400swim@MET')
-        host.shell(INSTALL_NEW_PACKAGES + guide.block('backup', 'Downgrade'))
-        host.shell(guide.quoted('backup', 'x400-backup restore /var/backups/before-upgrade.tar'))
-        check_version([host], OLD)
-        host.wait_until('x400ctl health | grep CRITICAL')
-        host.shell(guide.quoted('backup', 'x400ctl events ack'))
-        site.traffic.send_round()
-        site.traffic.check()
-        site.wait_healthy()

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The clock of the whole site is a year ahead for a while, and later a year behind. No mail bounces, no
-record is erased, and an alert names the clock (docs/reference/clock.md). PostgreSQL keeps the true time."""
+record is erased, and an alert names the clock. PostgreSQL keeps the true time."""
 import re
 
 from harness.mta import wait_for

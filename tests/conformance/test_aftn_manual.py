@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The subjects of the AMHS Manual's conformance tests (EUR Doc 020, appendix D) that test_aftn.py leaves out.
-docs/reference/conformance.md says where the numbers come from."""
+docs/conformance.md says where the numbers come from."""
 import pytest
 from harness import amhs, apdu
 from harness.aftn import CENTRE, Message

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""docs/reference/conformance.md claims what the tests show."""
+"""docs/conformance.md claims what the tests show."""
 import pathlib
 import subprocess
 
@@ -13,7 +13,7 @@ def make(*arguments):
 def test_page_is_up_to_date():
     done = make()
     assert (done.returncode, done.stderr) == (0, '')
-    assert done.stdout == (ROOT / 'docs/reference/conformance.md').read_text()
+    assert done.stdout == (ROOT / 'docs/conformance.md').read_text()
 
 
 def test_claims_need_tests_and_lacks_reasons(tmp_path):

@@ -3,7 +3,7 @@
  * letter had expired, and only the member knows that time exactly. So that the judge does not share
  * an error in it, the time is checked against the simulated clocks. A cluster may follow clocks
  * that agree, or a plausible clock at startup. From there, a single clock may lead it only closer
- * to the true time (docs/reference/clock.md). */
+ * to the true time (docs/guide/troubleshooting.md). */
 #include "base/units.h"
 #include "world.h"
 

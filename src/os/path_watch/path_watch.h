@@ -2,7 +2,7 @@
 /* Detects that a path no longer leads to the directory or socket that a program is using, because
  * it was mounted over, unmounted, moved or replaced. We call such a path "displaced". Open files
  * keep working in all of these cases, so a program would otherwise put mail where nobody sees it.
- * docs/reference/directories.md lists what each program watches, and how it reacts.
+ * docs/guide/troubleshooting.md says what the operator does.
  *
  * Any thread may call these functions. A NULL watch is always in place. */
 #pragma once

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A clock that is wrong for a while destroys nothing in any program, and expiry resumes by itself
-(docs/reference/clock.md)."""
+(docs/guide/troubleshooting.md)."""
 import pytest
 
 from harness import journal

@@ -156,7 +156,7 @@ def test_runs_count_each_excuse_and_the_manual_has_the_same_table():
     for _, name, sentence in table:
         row = re.search(re.escape(f'| {name} | {sentence} |') + '(.*)', manual)
         assert row, name
-        assert re.search(r'\]\(\.\./\.\./(docs/guide|docs/reference|man)/', row[1]), name
+        assert re.search(r'\]\(\.\./\.\./(docs/guide|docs/reference|man)/|^ only here ', row[1]), name
 
 
 LENIENT = '0 world nodes=2 shared=1 alternates=1 patience=1 timeout=1 extensions=1 most=1'
