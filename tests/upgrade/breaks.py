@@ -11,67 +11,47 @@ import re
 STORED = 'stored'
 
 BREAKS = {
-    'A restore on a new host starts no service': [],
-    'Commands refuse a filter that matches inside another name': [
-        *((part, r'\.affected\.warnings array is gone') for part in ('json-of-a-site', 'aftn')),
-        ('api', r'^POST /v1/affected')],
-    'A bulk release leaves mail that a rule holds': [],
-    'Closing an AFTN case never abandons a message': [],
-    'x400drop always holds repeated interchanges and leftovers': [
-        ('documented-settings', '/x400drop/(hold-repeats|skip-leftovers) is gone')],
-    'x400drop has new defaults for keep-sent, retry-limit and overtake': [
-        ('documented-settings', '/x400drop/(keep-sent: 90|retry-limit: 240) instead of')],
-    "x400drop's resend and withdraw need the partner if several match": [],
-    "Downloads of body parts have the sender's bytes": [
-        ('routes', '/part: exact is gone'), ('api', '/part parameters.exact is gone'),
-        ('mail-api', '/part parameters.exact is gone')],
-    'A text must fit its declared encoding': [],
-    'Internet mail gateways always rewrite senders': [
-        ('classes', '/rewrite-senders is gone'), ('json-of-a-site', r'\.rewrite-senders\b'),
-        (STORED, '/rewrite-senders is gone')],
-    'Your own domain in accept-from does not admit the Internet': [],
-    'x400gw trusts no sender while Postfix trusts all of mynetworks': [],
-    'A new SWIM gateway treats broker addresses as queues': [('classes', '/default-kind/default: ')],
-    'Mail in the name of a local user is quarantined': [],
-    'Mail for an empty list bounces': [('events', '/20304 is gone')],
-    'Distress messages pass rules only on a site with air traffic': [],
-    'A ping sends no password to a host without a connector': [],
-    '`--if-no-impact` refuses changes that stop or divert mail': [
-        ('json', r'\.advisories'), ('api', 'advisories')],
     'A less specific route is never a backup route': [
-        (part, 'backup-routes') for part in ('classes', 'json', STORED)] + [('api', 'diverted-to')],
-    'The default of `connect-from` is `public-address`': [('classes', 'connect-from/default')],
-    'A connector keeps the source address that its partner has accepted': [],
-    'Older connectors get the defaults of `body-parts` and `keep-order`': [],
-    'Drop folders keep their order': [],
-    'Connectors convert relayed mail too': [
-        (part, 'convert-relayed') for part in ('classes', STORED)],
-    'In X.410 mode, mail with extensions waits for an unknown peer': [
+        *((part, 'backup-routes') for part in ('classes', 'json', STORED)),
+        ('api', 'diverted-to')],
+    'Connectors convert and order mail differently': [
+        *((part, 'convert-relayed') for part in ('classes', STORED)),
         *((part, 'guessed|without-extensions|tried-again-ms') for part in ('api', STORED)),
         # The recorded store has no other alert about a connector.
         ('json', r'guessed|without-extensions|connector list: \[\]\.attention'),
         *((part, 'perhaps-discarded') for part in ('metrics', 'database'))],
-    'A second copy of a gateway or of drop folders stays refused': [],
-    'Tracking keeps 62 days': [('classes', 'tracking-retention/default')],
-    'The mail API has new words for the delivery status': [
-        (part, r'/status .*\.status: (relayed|expanded|failed) is gone') for part in ('api', 'mail-api')],
-    'x400drop shows `pending` while x400d has a file': [],
-    'x400drop keeps all failures in the folder `failed`': [],
-    'Tracking has five outcomes': [
-        ('filters', 'outcome/words: on-its-way is gone'), ('api', r'/v1/track.*\.outcome: [a-z-]+ is gone')],
-    'Undocumented names and values of old releases are gone': [
+    'Source addresses are stable': [
+        ('classes', 'connect-from/default')],
+    'Mail in the name of a local user is quarantined': [],
+    'Lists, loops and rules treat some mail differently': [
+        ('events', '/20304 is gone'),
+        ('events', '/20308 is gone')],
+    'Internet mail gateways rewrite and verify senders': [
+        ('classes', '/rewrite-senders is gone'), ('json-of-a-site', r'\.rewrite-senders\b'),
+        (STORED, '/rewrite-senders is gone')],
+    'A new SWIM gateway treats broker addresses as queues': [
+        ('classes', '/default-kind/default: ')],
+    'x400drop has safer defaults': [
+        ('documented-settings', '/x400drop/(hold-repeats|skip-leftovers) is gone'),
+        ('documented-settings', '/x400drop/(keep-sent: 90|retry-limit: 240) instead of')],
+    'x400drop has new states and one folder for failures': [],
+    'Delivery outcomes have new names': [
+        ('filters', 'outcome/words: on-its-way is gone'), ('api', r'/v1/track.*\.outcome: [a-z-]+ is gone'),
+        *((part, r'/status .*\.status: (relayed|expanded|failed) is gone') for part in ('api', 'mail-api'))],
+    'The mail API keeps bytes, and shares keys within a mailbox': [
+        ('routes', '/part: exact is gone'), ('api', '/part parameters.exact is gone'),
+        ('mail-api', '/part parameters.exact is gone')],
+    '`--if-no-impact` refuses changes that stop or divert mail': [
+        ('json', r'\.advisories'), ('api', 'advisories')],
+    'Some commands refuse more, or answer differently': [
+        *((part, r'\.affected\.warnings array is gone') for part in ('json-of-a-site', 'aftn')),
+        ('api', r'^POST /v1/affected'),
         ('commands', '^/commands/remains .* is gone'),
         ('console', 'application/json; charset=utf-8 instead of')],
-    'Looping mail is held instead of bounced': [('events', '/20308 is gone')],
-    "List mail and forwarded Internet mail have the postmaster's return path": [],
-    'Idempotency keys belong to the mailbox': [],
-    'A message that may have left has exit status 8': [],
-    'A held repeat never leaves by itself': [],
-    'A store that has been copied is refused': [],
-    "A pause no longer replaces maintenance or another user's pause": [],
+    'Copies of a site do not start by themselves': [],
     'The last administrator needs a password or certificate': [],
-    'A restart cancels a delayed deletion': [],
-    '`mailbox delete MAILBOX --filter` reports like other bulk commands': [],
+    'Tracking keeps 62 days': [
+        ('classes', 'tracking-retention/default')],
 }
 
 
