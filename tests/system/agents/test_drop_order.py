@@ -76,6 +76,28 @@ def test_equal_modification_times_keep_the_order_of_writing(world):
     assert [octets for octets, _ in drop.once().once().take('self')] == [order(0), order(1)]
 
 
+@pytest.mark.parametrize('names, inode_ascends', [(('ORDERS.edi', 'ORDCHG.edi'), True),
+                                                  (('9.edi', '10.edi'), False)])
+def test_files_that_are_written_within_one_clock_tick_keep_their_order(world, names, inode_ascends):
+    """A serial number counts for more than the inode, which may be that of a file just deleted."""
+    mta = world.single()
+    drop = Drop(mta, 'ann', {'self': mta.place.user('ann')})
+    paths = [drop.put('self', name) for name in names]
+
+    def write_in_one_tick():
+        for path in paths:
+            path.unlink()
+        for n in (0, 1) if inode_ascends else (1, 0):
+            fd = os.open(paths[n], os.O_WRONLY | os.O_CREAT, 0o644)  # open() would ask for a finer time.
+            os.write(fd, order(n))
+            os.close(fd)
+        a, b = (path.stat() for path in paths)
+        same_times = (a.st_mtime_ns, a.st_ctime_ns) == (b.st_mtime_ns, b.st_ctime_ns)
+        return same_times and (a.st_ino < b.st_ino) == inode_ascends
+    wait_for(write_in_one_tick, 'two files with the same times')
+    assert [octets for octets, _ in drop.once().once().take('self')] == [order(0), order(1)]
+
+
 def test_a_partner_may_be_named_by_its_contact(world):
     mta = world.single()
     mta.ctl('add', 'contact', 'Luc Dupont', mta.place.user('bob'))

@@ -12,6 +12,7 @@
 #include "prog/x400drop/core/fault.h"
 #include "prog/x400drop/mailbox/worker.h"
 #include "prog/x400drop/outgoing/ats_file.h"
+#include "prog/x400drop/outgoing/candidates.h"
 #include "prog/x400drop/outgoing/leftovers.h"
 #include "prog/x400drop/outgoing/submit.h"
 #include "prog/x400drop/records/repeats.h"
@@ -27,13 +28,6 @@
 /* The maximum number of files that are tracked per folder. Additional files are picked up when
  * earlier ones have been sent. */
 enum { WATCHED_MAX = 100000 };
-
-struct candidate {
-    struct watched_file *seen; /* an entry of partner.watched */
-    struct timespec modified, changed;
-    enum ats_priority priority;
-    bool must_wait, is_new;
-};
 
 struct listing {
     int64_t now_ms; /* shared by all files, so that those written together settle together */
@@ -279,13 +273,6 @@ static int examine_ats_file(struct drop *d, struct listing *s, struct watched_fi
     return X4_OK;
 }
 
-static int compare_times(struct timespec a, struct timespec b)
-{
-    if (a.tv_sec != b.tv_sec)
-        return a.tv_sec < b.tv_sec ? -1 : 1;
-    return a.tv_nsec < b.tv_nsec ? -1 : a.tv_nsec > b.tv_nsec;
-}
-
 /* A listing can miss a file that is created meanwhile, and yet show a later file. That later file
  * settles a round sooner, and must wait. A file that keeps changing delays no other. */
 static bool follows_unsettled_file(const struct listing *s, const struct candidate *c)
@@ -346,7 +333,7 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
     } else if (about.st_nlink > 1) {
         note_problem(s, name, "the file has more than one hard link");
     } else {
-        const struct candidate candidate = {seen, about.st_mtim, about.st_ctim};
+        const struct candidate candidate = {seen, about.st_mtim, about.st_ctim, about.st_ino};
 
         buf_append(&s->candidates, &candidate, sizeof(candidate));
     }
@@ -522,21 +509,6 @@ static int take_in_order(struct drop *d, struct listing *s, const struct candida
     return error;
 }
 
-/* Programs that copy files often round or set the modification time. The kernel's change time then
- * shows which file came first. A station's candidates have no times, so they are sorted by name. */
-static int oldest_first(const void *x, const void *y)
-{
-    const struct candidate *a = x;
-    const struct candidate *b = y;
-    int order = compare_times(a->modified, b->modified);
-
-    if ((a->priority == ATS_SS) != (b->priority == ATS_SS))
-        return a->priority == ATS_SS ? -1 : 1;
-    if (!order)
-        order = compare_times(a->changed, b->changed);
-    return order ? order : strverscmp(a->seen->name, b->seen->name);
-}
-
 int pick_fail_if_misplaced(struct drop *d, int folder, const char *name, void *place)
 {
     struct stat about;
@@ -570,8 +542,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     partner->was_listed = true;
     candidates = (void *)s.candidates.p;
     count = s.candidates.len / sizeof(*candidates);
-    if (count)
-        qsort(candidates, count, sizeof(*candidates), oldest_first);
+    candidates_sort(candidates, count);
     until_ms = clock_ms() + d->turn_ms;
     for (size_t i = 0; !error && i < count; i++) {
         if (clock_ms() >= until_ms) {
