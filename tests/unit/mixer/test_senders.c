@@ -314,6 +314,11 @@ static void the_postmasters_own_mail_gets_no_answer(void **state)
     assert_string_equal(rig->mails->envelope.reverse_path, "");
     leave(forwarded(rig, JO, "From: " JO "\r\nTo: " TEAM_MAIL));
     assert_string_equal(rig->mails->envelope.reverse_path, POSTMASTER);
+    /* These are no answers, and their authors must learn of a failure. */
+    leave(forwarded(rig, JO, "From: " JO "\r\nTo: " POSTMASTER ", " TEAM_MAIL));
+    assert_string_equal(rig->mails->envelope.reverse_path, POSTMASTER);
+    leave(forwarded(rig, JO, "From: " JO "\r\nTo: " POSTMASTER "\r\nCc: " TEAM_MAIL));
+    assert_string_equal(rig->mails->envelope.reverse_path, POSTMASTER);
 }
 
 static void the_fields_that_stop_responders_are_carried(void **state)

@@ -174,21 +174,19 @@ static bool is_automatic_reply(const struct draft_message *message, const char *
 }
 
 /* The postmaster's own mail may be forwarded too, so this looks at the heading, which shows the
- * original recipient even after a list. */
-static bool is_for_postmaster(struct draft *d, const struct ipm_heading *heading)
+ * original recipient even after a list. An answer to the reverse path names nobody else. */
+static bool is_only_for_postmaster(struct draft *d, const struct ipm_heading *heading)
 {
+    const struct ipm_recipient_specifier *to = heading->primary_recipients.items;
     struct address_result postmaster;
 
+    if (heading->primary_recipients.count != 1 || heading->copy_recipients.count > 0 ||
+        !to->recipient.formal_name)
+        return false;
     if (!draft_ok(d, mixer_address_to_x400(d->m, "postmaster", ADDRESS_RECIPIENT, &postmaster)) ||
         postmaster.refusal)
         return false;
-    BER_FOR(const struct ipm_recipient_specifier, r, heading->primary_recipients) {
-        const struct or_name *name = r->recipient.formal_name;
-
-        if (name && or_address_equal(&name->address, &postmaster.x400.address))
-            return true;
-    }
-    return false;
+    return or_address_equal(&to->recipient.formal_name->address, &postmaster.x400.address);
 }
 
 /* Machines answer to the reverse path. The address of a list or forwarding mailbox would pass the
@@ -201,7 +199,7 @@ static const char *reverse_path_of(struct draft *d, const struct draft_message *
         return originator;
     if (!draft_last_list(d) && !draft_is_foreign(d, &d->envelope->originator))
         return originator;
-    if (is_automatic_reply(message, originator) || is_for_postmaster(d, message->ipm.heading))
+    if (is_automatic_reply(message, originator) || is_only_for_postmaster(d, message->ipm.heading))
         return "";
     d->is_from_postmaster = true;
     return draft_postmaster(d);
