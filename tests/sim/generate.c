@@ -572,9 +572,9 @@ static void make_faults(struct making *m, const struct sim_choice *choice, int64
     }
 }
 
-/* An MTA has to recognize the real PP by itself. A robot that has PP's tags but not its internal
- * trace looks like a conforming peer, so the operator sets extensions for it: in X.410 mode
- * beforehand, and in normal mode after the aborts. */
+/* In X.410 mode an MTA has to recognize the real PP by itself. A robot without PP's internal trace
+ * looks like a conforming peer, so the operator sets extensions beforehand. In normal mode the
+ * operator does so after the aborts, whose reason is lost when the robot resets the connection. */
 static void make_habits(struct making *m)
 {
     for (size_t i = 0; i < m->plan->count; i++) {
@@ -585,9 +585,10 @@ static void make_habits(struct making *m)
         *sim_arg(e, "restamps") = percent(m, 25);
         if (sim_get(e, "pp") || (sim_get(e, "mode") == 1 && percent(m, 50))) {
             *sim_arg(e, "pp") = percent(m, 50) ? SIM_PP : SIM_PP_WITHOUT_TRACE;
-            if (sim_get(e, "pp") != SIM_PP)
-                *sim_arg(e, "told") =
-                    sim_get(e, "mode") == 1 ? SIM_TOLD_AT_FIRST : SIM_TOLD_AT_LAST;
+            if (sim_get(e, "mode") != 1)
+                *sim_arg(e, "told") = SIM_TOLD_AT_LAST;
+            else if (sim_get(e, "pp") != SIM_PP)
+                *sim_arg(e, "told") = SIM_TOLD_AT_FIRST;
         }
     }
 }
