@@ -1,20 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """The guide's steps for an upgrade, under traffic."""
-import contextlib
 import json
 import shutil
 import signal
-import socket
-import subprocess
 import time
 
 import pytest
 
-from harness.aftn import Message
-from harness.amhs import address
-from harness.circuit import TABLES, AftnGateway
 from harness.gateway import gateway_dn
-from harness.lab import FROZEN, GONE, HOSTS, Passive
+from harness.lab import FROZEN, GONE, Passive
 from harness.mta import BUILD, X400D, CtlError, wait_for
 from upgrade import interface
 
@@ -138,96 +132,3 @@ def test_only_new_attributes_are_refused_until_the_last_node_is_upgraded(last_re
         first.ask('set', *NEW_ATTRIBUTE)
     traffic.finish()
     assert not lab.events(NOT_FOLLOWED)
-
-
-def test_an_aftn_gateway_is_set_up_only_after_the_last_node_is_new(cold, tmp_path):
-    """A node of today is entered in the database as one of 0.2.0, the last release without AFTN."""
-    lab, (first, *_, last), own = cold, cold.nodes, HOSTS['ex1']
-    traffic = lab.open().traffic()
-    lab.database.sql(f"UPDATE x400.nodes SET speaks = 1 WHERE name = '{last.name}'")
-    first.ask('add', 'mailbox', 'Known To All')
-    changes = [('aftn', 'import', TABLES), ('set', 'to peer1', 'reroute-deferred=true'),
-               ('aftn', 'setup', 'IUTAYFYG', 'listen=127.0.0.1:5000', 'circuit-in=BIA', 'circuit-out=IBA',
-                'centre-address=BAAAYFYX', '--host', own, '--directory', tmp_path)]
-    for change in changes:
-        with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
-            first.ask(*change)
-
-    install(lab, traffic, last, X400D)
-    for change in (*changes, ('aftn', 'route', 'to G1', 'BA'),
-                   ('add', 'mailbox', 'IUTAZTZX', f'addresses={address("IUTAZTZX")}')):
-        first.ask(*change)
-    assert not lab.events(NOT_FOLLOWED)
-    traffic.finish()
-
-    def call():
-        with lab.network.inside(first.name), contextlib.suppress(ConnectionError):
-            return socket.create_connection(('127.0.0.1', 5000), 60)
-
-    command = [*first.prefix, AftnGateway.program, '-c', tmp_path / 'aftn.yaml']
-    lab.callback(lab.enter_context(subprocess.Popen(command)).kill)
-    with wait_for(call, 'the gateway listens') as centre:
-        last.ask('send', '--from', 'IUTAZTZX', '--to', 'BAAAZPZX', '--ats', 'FF', '--text', 'OUTWARD')
-        assert any(b'OUTWARD' in line for line in centre.makefile('rb'))
-        centre.sendall(Message('INWARD', to=('IUTAZTZX',)).written('BIA0001'))
-        wait_for(lambda: 'BAAA' in str(last.messages('IUTAZTZX')), 'the tower has it', every=0.2)
-
-
-def disguise(lab, node, version):
-    """A trigger enters a node of today as one of an earlier release."""
-    lab.database.sql(f"""
-        CREATE FUNCTION older() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-            NEW.json = convert_to(regexp_replace(convert_from(NEW.json, 'UTF8'), '"version":"[^"]*"',
-                                                 '"version":"{version}"'), 'UTF8');
-            RETURN NEW; END $$;
-        CREATE TRIGGER older BEFORE UPDATE ON x400.nodes FOR EACH ROW WHEN (NEW.name = '{node.name}')
-            EXECUTE FUNCTION older();
-        UPDATE x400.nodes SET json = json WHERE name = '{node.name}'""")
-    wait_for(lambda: version in [row.get('version') for row in lab.nodes[0].ask('node', 'list')],
-             'it seems old', every=0.2)
-
-
-def test_a_swim_gateway_is_set_up_only_after_the_last_node_is_new(cold, tmp_path):
-    first, *_, last = cold.open().nodes
-    setup = ('swim', 'setup', 'IUTASWIM', 'broker=amqp://127.0.0.1', '--host', HOSTS[first.name],
-             '--directory', tmp_path)
-    disguise(cold, last, '0.4.0')
-    with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* default-kind'):
-        first.ask(*setup)
-    assert not (tmp_path / 'swim.yaml').exists()
-    cold.database.sql('DROP TRIGGER older ON x400.nodes')
-    cold.end(last, signal.SIGTERM)
-    cold.start(last)
-    wait_for(lambda: first.run(*setup)[0] == 0, 'all nodes are new', every=0.5)
-    assert not cold.events(NOT_FOLLOWED)
-
-
-def test_a_rule_selects_list_members_only_after_the_last_node_is_new(cold):
-    first, *_, last = cold.open().nodes
-    disguise(cold, last, '0.6.0')
-    first.ask('add', 'list', 'Blocked', '--member', 'bob')
-    first.ask('add', 'rule', 'Old', 'from:from-member-of@example.org', '--hold')
-    changes = [('add', 'rule', 'New', 'from-member-of:Blocked', '--reject', 'enabled=false'),
-               ('set', 'Old', 'condition=to:ann -from-member-of:Blocked')]
-    for change in changes:
-        with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* from-member-of'):
-            first.ask(*change)
-    cold.database.sql('DROP TRIGGER older ON x400.nodes')
-    cold.end(last, signal.SIGTERM)
-    cold.start(last)
-    wait_for(lambda: first.run(*changes[0])[0] == 0, 'all nodes are new', every=0.5)
-    revision = first.ask(*changes[1])['revision']
-    wait_for(lambda: last.ask('status')['revision'] == revision, 'the last node applies the rules')
-
-
-def test_a_node_with_the_same_schema_is_told_by_its_version(cold):
-    first, *_, last = cold.nodes
-    cold.open()
-    disguise(cold, last, '0.3.0')
-    with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* originators'):
-        first.ask('set', 'to peer1', 'keep-order=true', 'originators=["*"]')
-    with pytest.raises(CtlError, match=f'node {last.name} runs an older release.* connect-from'):
-        first.ask('set', 'TCP', 'behind-nat=true', 'connect-from=public-address')
-    with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
-        first.ask('connector', 'pause', 'to peer1', '--from', '+1h', '--until', '+2h')
-    first.ask('set', 'to peer1', 'keep-order=true')

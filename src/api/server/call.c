@@ -78,11 +78,10 @@ static json_t *read_param(struct request *request, const struct api_param *param
 {
     const char *name = param->name;
     const char *text = request_param(request, name);
-    const bool is_lenient = request->route->is_lenient || !is_for_backend(request->route);
     json_t *value;
 
     if (strcmp(param->type, "boolean") == 0) {
-        if (!is_lenient && !request_check_flag(request, name))
+        if (!request_check_flag(request, name))
             return NULL;
         return json_boolean(request_flag(request, name));
     }
@@ -98,7 +97,7 @@ static json_t *read_param(struct request *request, const struct api_param *param
         refuse_word(request, param, text);
         return NULL;
     }
-    value = is_lenient ? json_string_nocheck(text) : json_string(text);
+    value = json_string(text);
     if (!value)
         admin_reply_error(&request->reply, X4_ESYNTAX, "%s: not valid UTF-8", name);
     return value;

@@ -8,7 +8,7 @@
  * ROUTE(method, path, right, body, answer, handler, cluster, summary, options...)
  *     Handled in api/server, because the route needs access to HTTP (headers, uploads, endless
  *     streams) or does not need the running MTA (the configuration and its schema). The handler
- *     finds the parameters and the body in request->query. These routes are always LENIENT.
+ *     finds the parameters and the body in request->query.
  * EDIT(method, path, right, body, answer, function, cluster, summary, options...)
  *     The function, a change_fn of api/server, builds a new configuration from {dn} and the body.
  * ROUTE_TAG(name, description)
@@ -32,8 +32,7 @@
  *             PARAMS({name, type, doc, min, max}, ...)  see struct api_param
  *             OF_CLASS("mailbox")  {dn} must name an object of this class
  *             CONFIRM(reason)      a web console user must re-enter the password; see
- *                                  enum api_confirm
- *             LENIENT              see is_lenient in struct api_route; not for new routes */
+ *                                  enum api_confirm */
 
 #ifndef EDIT
 #define EDIT ROUTE

@@ -60,9 +60,6 @@ struct api_route {
     const struct api_param *params; /* terminated by an entry without a name; may be NULL */
     const char *class_name;         /* required class of the {dn} object; NULL: any */
     enum api_confirm confirm;
-    /* A lenient route treats an unknown flag value as false, and accepts text that is not UTF-8.
-     * The routes of the first release behaved this way, and must remain compatible. */
-    bool is_lenient;
     bool is_for_applications; /* a MAIL row */
 };
 

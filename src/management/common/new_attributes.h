@@ -13,7 +13,7 @@ struct new_attribute {
     const char *attribute; /* NULL: the whole class is new */
 };
 
-/* Returns the newest class or attribute that the change starts to use, or NULL. This is too slow to
+/* Returns a new class or attribute that the change starts to use, or NULL. This is too slow to
  * run on the event loop. */
 const struct new_attribute *new_attribute_find(const struct conf_diff *diff);
 /* The same for the objects of one class. */

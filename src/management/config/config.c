@@ -47,7 +47,7 @@ static void print_removed_attributes(const struct conf_class *class_, struct buf
 }
 
 /* Stores the object in the JSON format that directory_load() expects. */
-int control_put_entry(struct store_txn *txn, const struct directory *d, const struct conf_object *o)
+int control_put_entry(struct store_txn *txn, const struct conf_object *o)
 {
     struct store_entry entry = {.dn = slice_str(o->dn), .class_name = slice_str(o->class_->name)};
     struct buf text;
@@ -56,8 +56,6 @@ int control_put_entry(struct store_txn *txn, const struct directory *d, const st
     buf_init(&text, SIZE_MAX / 2);
     buf_u8(&text, '{');
     JSON_FOR_MEMBER(name, value, o->json) {
-        if (strcmp(name, "connector") == 0 && !conf_must_store_connector(d, o))
-            continue;
         compact_json_string(text.len > 1 ? "," : "", slice_str(name), &text);
         buf_u8(&text, ':');
         compact_json_print(value, &text);
@@ -80,7 +78,7 @@ int control_put_entries(struct store_txn *txn, const struct directory *d)
     int error = X4_OK;
 
     while (!error && (o = directory_next(d, CONF_CLASS_COUNT, o)))
-        error = control_put_entry(txn, d, o);
+        error = control_put_entry(txn, o);
     return error;
 }
 

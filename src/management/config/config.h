@@ -27,8 +27,7 @@ int control_configure(struct control *control, struct directory *directory, char
                       size_t size);
 
 /* Stores one object. Returns X4_OK or X4_ENOMEM. */
-int control_put_entry(struct store_txn *txn, const struct directory *directory,
-                      const struct conf_object *object);
+int control_put_entry(struct store_txn *txn, const struct conf_object *object);
 /* Notifies the connectors and the other modules that the MTA has a new configuration. */
 void control_follow_directory(struct control *c);
 /* Frees a large structure on the API thread, to avoid blocking the event loop. */

@@ -76,19 +76,22 @@ static void put_change(struct prepared *p, const struct conf_diff_item *item)
     if (change == DIRECTORY_REMOVED)
         store_delete_entry(p->txn, slice_str(before->dn));
     else if (!p->error)
-        p->error = control_put_entry(p->txn, p->request->after, after);
+        p->error = control_put_entry(p->txn, after);
 }
 
-/* A gateway's connector is stored only if other objects do not imply it. Changing those objects can
- * therefore require an unchanged gateway to be stored again. */
+/* A stored gateway may lack its connector, which is then inferred from other objects. If these now
+ * imply another connector, the gateway is stored again, with the connector that it has. */
 static void put_unchanged_gateways(struct prepared *p, const struct admin_change *change)
 {
     for (const struct conf_object *o = NULL;
          !p->error && (o = conf_next_served(change->after, o));) {
         const struct conf_object *old = directory_find(change->before, o->dn);
+        const char *connector = x4_json_text(o->json, "connector");
 
-        if (old && json_equal(old->json, o->json) && conf_must_store_connector(change->after, o))
-            p->error = control_put_entry(p->txn, change->after, o);
+        if (!connector || !old || !json_equal(old->json, o->json))
+            continue;
+        if (!slice_eq(slice_str(connector), slice_str(conf_implied_connector(change->after, o))))
+            p->error = control_put_entry(p->txn, o);
     }
 }
 

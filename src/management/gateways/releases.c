@@ -10,6 +10,16 @@
 
 #include <stdio.h>
 
+bool gateway_cannot_read(const json_t *gateway, const char *class_name,
+                         const struct new_attribute *added)
+{
+    const char *version = x4_json_text(gateway, "version");
+
+    if (strcmp(class_name, added->class_name) != 0 || x4_json_text_is(gateway, "state", "stopped"))
+        return false;
+    return version && strverscmp(version, added->release) < 0;
+}
+
 int gateways_check_releases(struct control *c, const struct new_attribute *added, char *text,
                             size_t size)
 {
@@ -23,10 +33,8 @@ int gateways_check_releases(struct control *c, const struct new_attribute *added
         const char *version = x4_json_text(gateway, "version");
         const struct conf_object *object =
             directory_find(mta_directory(c->p.mta), x4_json_text_or(gateway, "gateway", ""));
-        const bool reads_it = object && strcmp(object->class_->name, added->class_name) == 0;
-        const bool is_older = version && strverscmp(version, added->release) < 0;
 
-        if (!reads_it || !is_older || x4_json_text_is(gateway, "state", "stopped"))
+        if (!object || !gateway_cannot_read(gateway, object->class_->name, added))
             continue;
         snprintf(text, size,
                  "the gateway %s runs release %s, which does not support the attribute %s; upgrade "

@@ -8,3 +8,6 @@
  * lacks the attribute, which may be NULL. */
 int gateways_check_releases(struct control *c, const struct new_attribute *added, char *text,
                             size_t size);
+/* The test for one row of gateways_list(), whose object is of this class. */
+bool gateway_cannot_read(const json_t *gateway, const char *class_name,
+                         const struct new_attribute *added);

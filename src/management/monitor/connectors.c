@@ -5,7 +5,6 @@
 #include "base/error.h"
 #include "management/common/cluster_view.h"
 #include "management/common/handlers.h"
-#include "management/common/new_attributes.h"
 #include "management/common/printing.h"
 #include "management/common/task.h"
 #include "management/gateways/gateways.h"
@@ -316,22 +315,15 @@ static json_t *add_pause(struct control *c, const char *dn, json_t *pause, json_
     return all;
 }
 
-/* Validates a maintenance window. On failure, sends an error reply and returns false. All nodes
- * must support windows, because an older release would start the pause immediately. */
-static bool check_maintenance_window(struct control *c, const struct admin_query *query,
-                                     struct admin_reply *reply)
+/* Validates a maintenance window. On failure, sends an error reply and returns false. */
+static bool check_maintenance_window(const struct admin_query *query, struct admin_reply *reply)
 {
-    static const struct new_attribute start = {"0.4", "connector", "from-ms"};
     const int64_t from = x4_json_int(query->body, "from-ms");
-    char why[256];
 
-    if (from <= 0 || from >= x4_json_int(query->body, "until-ms"))
-        admin_reply_error(reply, X4_EINVAL,
-                          "a maintenance window requires a start time and a later end time");
-    else if (new_attribute_check_nodes(c, &start, why, sizeof(why)))
-        admin_reply_error(reply, X4_ESTATE, "%s", why);
-    else
+    if (from > 0 && from < x4_json_int(query->body, "until-ms"))
         return true;
+    admin_reply_error(reply, X4_EINVAL,
+                      "a maintenance window requires a start time and a later end time");
     return false;
 }
 
@@ -356,7 +348,7 @@ void control_pause(void *ctx, const struct admin_query *query, struct admin_repl
                           "until-ms: a pause must end in the future, within a year");
         return;
     }
-    if (from && !check_maintenance_window(ctx, query, reply))
+    if (from && !check_maintenance_window(query, reply))
         return;
     pause = json_pack("{s:I, s:O*, s:O*, s:b, s:s}", "since-ms", (json_int_t)now, "from-ms", from,
                       "until-ms", until, "urgent-passes", urgent_passes, "user",

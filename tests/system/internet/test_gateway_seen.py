@@ -283,9 +283,7 @@ def test_a_gateway_keeps_the_connector_that_a_released_site_file_implies(world):
     assert not named()
     api.post('/v1/apply', {'objects': objects})
     assert not api.post('/v1/apply', {'objects': objects})['changes']
-    # Nodes and gateways of release 0.3.0 would refuse the attribute.
-    assert not is_stored() and named() == 'to gate'
-    assert 'connector' not in api.get('/v1/objects', **{'class': 'gateway'})['objects'][dn]
+    assert named() == 'to gate'
     mta.ctl('rename', 'to gate', 'out')
     assert 'Internet' in mta.run('delete', 'out')[2]
     mta.ctl('set', 'out', 'address-spaces=C=XA')

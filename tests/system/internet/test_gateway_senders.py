@@ -52,18 +52,6 @@ def test_a_gateway_from_an_old_site_file_forwards_mail_from_its_own_domain(cross
     assert parsed(mail.data)['Reply-To'] == SENDER
 
 
-@pytest.mark.parametrize('version, is_refused', [('0.3.0', True), ('0.4.0', False)])
-def test_a_gateway_of_an_earlier_release_gets_no_settings_that_it_cannot_read(mta, version, is_refused):
-    counts = dict.fromkeys(['to-x400', 'from-x400', 'refused', 'returned', 'deferred'], 0)
-    running = {'program': 'x400gw', 'version': version, 'mta-name': Place('gate').name, 'started-ms': 1,
-               'stopping': False, 'counts': counts}
-    Api(mta).call('POST', '/v1/observations',
-                  {'gateway': running, 'serial': 1, 'events': [], 'replies': [], 'lost': 0})
-    status, _, error = mta.run('set', gateway_dn(mta.place), 'drop-labels-up-to=unclassified')
-    assert bool(status) == is_refused == (f'runs release {version}' in ' '.join(error.split()))
-    mta.ctl('set', gateway_dn(mta.place), 'heading-comments=true')
-
-
 def test_a_sending_alias_in_another_domain_warns(mta):
     assert warnings_of(mta, 'add', 'alias', 'ann@acme.example', 'ann') == ['bounces-off-site']
     for harmless in ((f'info@{DOMAIN}', 'ann'), ('ann@acme.example', 'ann', 'direction=to-x400'),

@@ -148,22 +148,6 @@ def test_a_refused_message_is_rejected_and_blocks_no_other(swim, redelivers):
     assert x.broker.deliveries[SOURCE] == 2 + redelivers
 
 
-def test_a_gateway_of_release_0_5_gets_no_settings_that_it_cannot_read(swim):
-    x = swim()
-    x.gateway.stop()
-    counts = dict.fromkeys(['to-x400', 'from-x400', 'refused', 'returned', 'deferred'], 0)
-    old = {'program': 'x400swim', 'version': '0.5.0', 'mta-name': x.gate.name, 'started-ms': 1,
-           'stopping': False, 'counts': counts}
-    Api(x.mta).call('POST', '/v1/observations',
-                    {'gateway': old, 'serial': 1, 'events': [], 'replies': [], 'lost': 0})
-    status, _, error = x.mta.run('set', x.dn, 'subscription-name=centre')
-    assert status and 'runs release 0.5.0' in ' '.join(error.split())
-    x.mta.ctl('set', x.dn, 'max-recipients=9')
-    x.gateway.start()
-    wait_for(lambda: x.mta.run('set', x.dn, 'subscription-name=centre')[0] == 0,
-             'the new gateway has reported')
-
-
 def test_a_redelivery_in_another_encoding_is_recognised(swim, classic):
     x = swim(classic)
     classic.at['accepted'] = hang_up

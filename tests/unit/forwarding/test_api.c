@@ -4,6 +4,7 @@
 #include "api/server/forwarded.h"
 #include "base/json.h"
 #include "management/common/context.h"
+#include "management/gateways/releases.h"
 #include "management/tracking/overdue_reports.h"
 #include "mta/active/active.h"
 #include "network.h"
@@ -395,6 +396,26 @@ static void test_a_virtual_address_needs_a_console_on_only_one_node(void **state
 }
 
 /* ---- configuration --------------------------------------------------------------------------- */
+
+static void test_only_a_running_older_gateway_prevents_a_new_attribute(void **state)
+{
+    static const struct new_attribute added = {"0.10", "gateway", "made-up"};
+    static const struct {
+        const char *class_name, *version, *state;
+        bool prevents;
+    } cases[] = {{"gateway", "0.9.0", "running", true},
+                 {"gateway", "0.10.0~dev", "running", false},
+                 {"gateway", "0.9.0", "stopped", false},
+                 {"swim-gateway", "0.9.0", "running", false}};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        json_t *row = json_pack("{s:s, s:s}", "version", cases[i].version, "state", cases[i].state);
+
+        assert_int_equal(gateway_cannot_read(row, cases[i].class_name, &added), cases[i].prevents);
+        json_decref(row);
+    }
+}
 
 #define PATCH "PATCH /v1/objects" CONNECTOR "0"
 
@@ -842,6 +863,7 @@ int main(void)
         CASE(test_changes_are_refused_while_commits_hang),
         CASE(test_a_stopping_node_stays_out_of_service),
         CASE(test_a_virtual_address_needs_a_console_on_only_one_node),
+        CASE(test_only_a_running_older_gateway_prevents_a_new_attribute),
         CASE(test_a_report_stays_overdue_through_an_outage),
         CASE(test_a_job_outlasts_an_outage),
         CASE(test_a_failed_second_start_hides_no_running_node),

@@ -35,14 +35,10 @@ struct site_export {
     const struct conf_object *last; /* the object that was printed last */
 };
 
-/* Omits "connector" from listings by class. Gateways fetch their settings that way, and those of
- * release 0.3.0 reject unknown attributes. */
 static json_t *object_json(const struct site_export *e, const struct conf_object *object)
 {
     json_t *json = conf_object_json(object, e->secrets, e->effective);
 
-    if (e->class_ && !e->effective)
-        json_object_del(json, "connector");
     /* Needed beside 0.8: its x400gw would stop rewriting senders without this attribute. */
     if (e->class_ && !e->effective && object->class_->id == CONF_GATEWAY)
         json_object_set_new(json, "rewrite-senders", json_true());

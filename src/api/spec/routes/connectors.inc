@@ -25,7 +25,7 @@ CALL(POST, "/v1/connectors{dn}/collect", OPERATE, NONE, JSON, collect,
 CALL(GET, "/v1/associations", VIEW, NONE, JSON, associations, AT(AVAILABLE_NODES, lists, ALWAYS),
      "List open associations")
 CALL(GET, "/v1/route", VIEW, NONE, JSON, route, HERE(ALWAYS),
-     "Show the route for an address, including all candidate routes", LENIENT,
+     "Show the route for an address, including all candidate routes",
      PARAMS({"address", "string", "any format that /v1/address accepts", .need = API_REQUIRED},
             {"source", "string", "DN of the inbound connector to simulate"},
             {"originator", "string", "sender address to check against delivery restrictions"},

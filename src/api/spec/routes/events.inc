@@ -7,7 +7,6 @@
      "include subjects if the user may read message contents; logged as event 20212"}
 CALL(GET, "/v1/track", VIEW, NONE, JSON, track, HERE(STORE),
      "Get the tracking records of a message, or without mts-id search messages, newest first",
-     LENIENT,
      PARAMS({"mts-id", "string",
              "MTS identifier in any common notation, or its local part", .need = API_NOT_EMPTY},
             {"originator", "string", "O/R address, or a part of it"},
@@ -20,7 +19,7 @@ CALL(GET, "/v1/track", VIEW, NONE, JSON, track, HERE(STORE),
              .unless = "mts-id"},
             TRACK_SUBJECTS))
 CALL(GET, "/v1/events", VIEW, NONE, JSON, events, HERE(STORE),
-     "List stored events, oldest first", LENIENT,
+     "List stored events, oldest first",
      PARAMS({"after", "integer", "events after this number; default: the newest events"},
             {"limit", "integer", "maximum number to return, 1..10000; default 100", 1, 10000},
             {"severity", "string",

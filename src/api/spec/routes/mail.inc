@@ -17,7 +17,7 @@ ROUTE(POST, "/v1/probes", OPERATE, JSON, JSON, admin_post_probe, HERE(STORE),
 CALL(GET, "/v1/mailboxes", VIEW, NONE, JSON, mailboxes, HERE(STORE),
      "List mailboxes with their entry counts")
 CALL(GET, "/v1/mailboxes{dn}", CONTENTS, NONE, JSON, mailbox_entries, HERE(STORE),
-     "List the entries of a mailbox in numerical order", OF_CLASS("mailbox"), LENIENT,
+     "List the entries of a mailbox in numerical order", OF_CLASS("mailbox"),
      PARAMS({"after", "integer", "only entries with a higher number"},
             {"limit", "integer", "maximum number to return; default all", 1, UINT32_MAX},
             {"last", "boolean", "the newest entry only"}))

@@ -9,13 +9,9 @@
     {"reason", "integer", "X.411 non-delivery-reason-code, default 1 (unable-to-transfer)", \
      0, INT16_MAX}, \
     {"diagnostic", "integer", "X.411 non-delivery-diagnostic-code; default none", 0, INT16_MAX}
-/* Commands other than "return" ignore these codes. They still check them, because released versions
- * refuse wrong ones. */
-#define UNUSED_CODES \
-    {"reason", "integer", NULL, 0, INT16_MAX}, {"diagnostic", "integer", NULL, 0, INT16_MAX}
 
 CALL(GET, "/v1/queue", VIEW, NONE, JSON, queue, AT(ALL_QUEUES, pages, STORE),
-     "List queued messages, probes and reports", LENIENT,
+     "List queued messages, probes and reports",
      PARAMS(QUEUE_FILTERS(QUEUE_PARAMETER)
             {"limit", "integer", "maximum number to return, 1..10000; default 100", 1, 10000},
             {"sort", "string",
@@ -26,27 +22,27 @@ CALL(GET, "/v1/queue", VIEW, NONE, JSON, queue, AT(ALL_QUEUES, pages, STORE),
 CALL(GET, "/v1/queue/{id}", VIEW, NONE, JSON, queue_show, AT(ITEM_HOME, first, STORE),
      "Get a queue item with its envelope")
 CALL(POST, "/v1/queue/{id}/hold", OPERATE, NONE, JSON, hold_item, AT(ITEM_HOME, first, STORE),
-     "Hold an item", PARAMS(UNUSED_CODES))
+     "Hold an item")
 CALL(POST, "/v1/queue/{id}/release", OPERATE, NONE, JSON, release_item, AT(ITEM_HOME, first, STORE),
-     "Release an item, or retry it immediately", LENIENT,
-     PARAMS(UNUSED_CODES, {"now", "boolean", "override the deferred delivery time"}))
+     "Release an item, or retry it immediately",
+     PARAMS({"now", "boolean", "override the deferred delivery time"}))
 CALL(POST, "/v1/queue/{id}/return", OPERATE, NONE, JSON, return_item, AT(ITEM_HOME, first, STORE),
      "Return an item to its originator with a non-delivery report", PARAMS(RETURN_CODES))
 CALL(DELETE, "/v1/queue/{id}", OPERATE, NONE, JSON, delete_item, AT(ITEM_HOME, first, STORE),
-     "Delete an item without a report", PARAMS(UNUSED_CODES))
+     "Delete an item without a report")
 CALL(POST, "/v1/queue/hold", OPERATE, NONE, JSON, hold_items, AT(ALL_QUEUES, sums, STORE),
-     "Hold all matching items; returns how many were held and how many could not be", LENIENT,
-     PARAMS(UNUSED_CODES, SOME_ITEMS))
+     "Hold all matching items; returns how many were held and how many could not be",
+     PARAMS(SOME_ITEMS))
 CALL(POST, "/v1/queue/release", OPERATE, NONE, JSON, release_items, AT(ALL_QUEUES, sums, STORE),
-     "Release all matching items, or retry them immediately", LENIENT,
-     PARAMS(UNUSED_CODES, SOME_ITEMS,
+     "Release all matching items, or retry them immediately",
+     PARAMS(SOME_ITEMS,
             {"now", "boolean", "override deferred delivery times"}))
 CALL(POST, "/v1/queue/return", OPERATE, NONE, JSON, return_items, AT(ALL_QUEUES, sums, STORE),
-     "Return all matching items to their originators with non-delivery reports", LENIENT,
+     "Return all matching items to their originators with non-delivery reports",
      PARAMS(SOME_ITEMS, RETURN_CODES))
 CALL(DELETE, "/v1/queue", OPERATE, NONE, JSON, delete_items, AT(ALL_QUEUES, sums, STORE),
-     "Delete all matching items without reports", LENIENT, CONFIRM(DELETING),
-     PARAMS(UNUSED_CODES, SOME_ITEMS))
+     "Delete all matching items without reports", CONFIRM(DELETING),
+     PARAMS(SOME_ITEMS))
 CALL(GET, "/v1/queue/fields", VIEW, NONE, JSON, queue_fields, HERE(ALWAYS),
      "List the filter fields for the queue")
 CALL(POST, "/v1/queue/orders", OPERATE, JSON, JSON, orders, AT(ALL_NODES, job, STORE),

@@ -134,11 +134,3 @@ const char *conf_implied_connector(const struct directory *directory,
     }
     return NULL;
 }
-
-bool conf_must_store_connector(const struct directory *directory, const struct conf_object *object)
-{
-    const char *named = object ? x4_json_text(object->json, "connector") : NULL;
-
-    return named &&
-           !slice_eq(slice_str(named), slice_str(conf_implied_connector(directory, object)));
-}

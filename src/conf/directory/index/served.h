@@ -2,10 +2,8 @@
 /* Finds the objects that a companion service handles (api/spec/side_programs.h), and the connectors
  * of gateways.
  *
- * Up to release 0.3.0 a gateway had no "connector" attribute. If a gateway in a document or in the
- * store lacks the attribute, its connector is inferred from the other objects, and then becomes an
- * ordinary reference. The attribute is not stored while it equals the inferred value, so that older
- * cluster nodes can still read the object. */
+ * If a gateway in a document or in the store lacks the attribute "connector", its connector is
+ * inferred from the other objects, and then becomes an ordinary reference. */
 #pragma once
 
 #include "api/spec/side_programs.h"
@@ -36,6 +34,3 @@ bool conf_gateway_is_elsewhere(const struct directory *directory, const struct c
 /* Infers the gateway's connector from routes or names, and returns its DN or NULL. */
 const char *conf_implied_connector(const struct directory *directory,
                                    const struct conf_object *gateway);
-/* Returns true if the object is a gateway whose connector differs from the inferred connector.
- * `object` may be NULL. */
-bool conf_must_store_connector(const struct directory *directory, const struct conf_object *object);
