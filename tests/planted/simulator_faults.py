@@ -36,12 +36,12 @@ FAULTS = {
          '    if (1)\n        return X4_OK;\n    if (!file || file->pMethods->xShmMap')],
     'duplicates are not known': [
         ('src/mta/dedup/repeated_apdu.c', '    if (!decoded || !make_timeless_digest(',
-         '    if (!w->mta->node.ops->claims_exact_octets)\n        return false;\n'
+         '    if (!store_is_shared(w->mta->store))\n        return false;\n'
          '    if (!decoded || !make_timeless_digest('),
         ('src/mta/work/lookups.c', '            store_claim_digest(txn, key, d->until_ms);',
          '            (void)key;')],
     'what is sent again is always a duplicate': [
-        ('src/mta/accept/inbound.c', '!mta_resend_accept(w, in->apdu_digest))', 'true)')],
+        ('src/mta/accept/inbound.c', '!mta_resend_accept(w))', 'true)')],
     'an identifier says all of an object': [
         ('src/mta/dedup/claim.c', '        put_envelope(env, checksum, &text);',
          '        (void)put_envelope, (void)checksum;')],

@@ -335,8 +335,7 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
     if (error)
         return mta_in_quarantine(in, w, p1_in_error_text(&in->split, error, w->arena),
                                  in->framed.error_at);
-    if (mta_apdu_is_repeated(w, in->apdu_digest, !in->decoding.code) &&
-        !mta_resend_accept(w, in->apdu_digest))
+    if (mta_apdu_is_repeated(w, in->apdu_digest, !in->decoding.code) && !mta_resend_accept(w))
         return w->error ? w->error : drop_duplicate(in, w);
     if (w->error)
         return w->error;

@@ -363,7 +363,6 @@ static const struct mta_node_ops member_ops = {
     .shares_queues = true,
     .shares_partials = true,
     .settles_in_store = true,
-    .claims_exact_octets = true,
 };
 
 int mta_cluster_new(struct mta *mta)

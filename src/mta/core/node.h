@@ -88,8 +88,6 @@ struct mta_node_ops {
      * through commits: loop detection, the limit on inbound associations, strong bind tokens and
      * pauses. */
     bool settles_in_store;
-    /* A node of release 0.2.0 may be running, which recognizes a duplicate only by its octets. */
-    bool claims_exact_octets;
 };
 
 extern const struct mta_node_ops mta_single_node;

@@ -68,8 +68,6 @@ void mta_apdu_claim(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
                     w->arrival_ms + w->mta->settings->duplicate_ms);
 }
 
-/* Release 0.2.0 knows an APDU only by its exact octets, and may be running on another node. So in a
- * cluster that digest is claimed too. */
 bool mta_apdu_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], bool decoded)
 {
     if (!decoded || !make_timeless_digest(w, w->digest)) {
@@ -82,7 +80,5 @@ bool mta_apdu_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], b
         memcpy(w->digest, exact, MTA_DIGEST);
         return true;
     }
-    if (w->mta->node.ops->claims_exact_octets)
-        mta_apdu_claim(w, exact);
     return false;
 }

@@ -50,21 +50,18 @@ static void ask_for_later(struct mta_work *w, const uint8_t digest[MTA_DIGEST], 
         (void)mta_work_finds(w, next);
 }
 
-/* Follows the chain of digests to the last accepted resend. Returns false if there were too many. A
- * node of release 0.2.0 begins its chain at the digest of the exact octets. If twin is not NULL, it
- * has that digest, and that chain is followed too. */
-static bool find_last_resend(struct mta_work *w, uint8_t *twin)
+/* Follows the chain of digests to the last accepted resend. Returns false if there were too many.
+ */
+static bool find_last_resend(struct mta_work *w)
 {
     uint8_t next[MTA_DIGEST] = {0};
 
     for (w->next_history.resend_count = 0; w->next_history.resend_count < MOST_RESENDS;
          w->next_history.resend_count++) {
-        if (!make_next(w, w->digest, next) || (twin && !make_next(w, twin, twin)))
+        if (!make_next(w, w->digest, next))
             return false;
-        if (!mta_work_finds(w, next) && !(twin && mta_work_finds(w, twin))) {
+        if (!mta_work_finds(w, next)) {
             ask_for_later(w, next, w->next_history.resend_count);
-            if (twin)
-                ask_for_later(w, twin, w->next_history.resend_count);
             return true;
         }
         memcpy(w->digest, next, sizeof(next));
@@ -133,20 +130,14 @@ void mta_resend_keep_arrival(struct mta_work *w)
                  json_integer(mta_resend_first_arrival(w)));
 }
 
-bool mta_resend_accept(struct mta_work *w, const uint8_t exact[MTA_DIGEST])
+bool mta_resend_accept(struct mta_work *w)
 {
-    const bool has_twin =
-        w->mta->node.ops->claims_exact_octets && memcmp(exact, w->digest, MTA_DIGEST) != 0;
-    uint8_t first[MTA_DIGEST], twin[MTA_DIGEST];
+    uint8_t first[MTA_DIGEST];
 
-    memcpy(twin, exact, sizeof(twin));
     memcpy(first, w->digest, sizeof(first));
-    if (find_last_resend(w, has_twin ? twin : NULL) &&
-        (was_deleted_unread(w) || (w->mts_id && find_unreceived(w))) &&
+    if (find_last_resend(w) && (was_deleted_unread(w) || (w->mts_id && find_unreceived(w))) &&
         make_next(w, w->digest, w->digest)) {
         w->next_history.resend_count++;
-        if (has_twin)
-            mta_apdu_claim(w, twin);
         if (w->mts_id)
             find_first_arrival(w);
         return true;

@@ -9,7 +9,7 @@
 
 /* Decides whether a duplicate APDU is processed again, and if so gives the work a new digest. The
  * APDU must have been decoded if it can be. exact is the digest of its octets. */
-bool mta_resend_accept(struct mta_work *work, const uint8_t exact[MTA_DIGEST]);
+bool mta_resend_accept(struct mta_work *work);
 /* Returns true if the recipient bounced before this resend. */
 bool mta_resend_was_returned(struct mta_work *work, uint32_t recipient);
 /* Returns true if every recipient has the same result as before the resend. */
