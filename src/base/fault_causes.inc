@@ -161,10 +161,5 @@ CAUSE(CLEANUP, "cleanup-fails", EFFECT_NEEDS_REVIEW, "cannot keep or remove reco
       SHOW_LOG, NULL, FAULT_UNDIRECTED)
 CAUSE(SKIPPED_FILE, "file-skipped", EFFECT_NEEDS_REVIEW, "skip a file because of its name",
       "Rename it, or add it to the 'ignore' setting", SHOW_LOG, NULL, FAULT_INBOUND)
-/* Up to release 0.5, x400drop reports only one text for each of these. */
-CAUSE(STUCK, "stuck", EFFECT_STOPS_MAIL, "are stopped", NULL, "systemctl status ", NULL,
-      FAULT_UNDIRECTED)
-CAUSE(LOOK, "look", EFFECT_NEEDS_REVIEW, "need attention", NULL, "systemctl status ", NULL,
-      FAULT_UNDIRECTED)
 
 #undef SHOW_LOG

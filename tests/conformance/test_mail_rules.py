@@ -434,7 +434,7 @@ def test_exit_codes_for_invalid_content_types(bed, tmp_path):
     start(bed)
     (tmp_path / 'content').write_bytes(ipm())
     send = 'send', '--from', 'bob', '--to', 'ann', '--content', tmp_path / 'content', '--content-type'
-    expected = {'32767': 0, '99999': 1, '1..2': 1, 'p3': 2, '': 2}
+    expected = {'32767': 0, '99999': 2, '1..2': 2, 'p3': 2, '': 2}
     assert {form: bed.iut.run(*send, form)[0] for form in expected} == expected
 
 

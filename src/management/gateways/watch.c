@@ -191,28 +191,6 @@ static json_t *by_mailbox(struct gateways *all)
     return last;
 }
 
-/* Returns a report's list of faults. Up to release 0.5, x400drop sends two texts instead, in
- * members that have the names of these causes. */
-static json_t *agent_faults(const json_t *report)
-{
-    static const enum fault_cause causes[] = {FAULT_STUCK, FAULT_LOOK};
-    json_t *faults = json_object_get(report, "faults");
-
-    if (faults)
-        return json_incref(faults);
-    faults = json_array();
-    for (size_t i = 0; i < sizeof(causes) / sizeof(*causes); i++) {
-        const struct service_fault fault = {.cause = causes[i],
-                                            .direction = FAULT_UNDIRECTED,
-                                            .text =
-                                                x4_json_text(report, fault_kinds[causes[i]].name)};
-
-        if (fault.text)
-            json_array_append_new(faults, service_fault_json(&fault));
-    }
-    return faults;
-}
-
 json_t *programs_agents(struct control *c)
 {
     const struct directory *directory = mta_directory(c->p.mta);
@@ -233,7 +211,6 @@ json_t *programs_agents(struct control *c)
         json_object_update_new(row,
                                json_pack("{s:s, s:s, s:s}", "object", o->dn, "program",
                                          conf_served_by(o)->name, "unit", conf_served_by(o)->unit));
-        json_object_set_new(row, "faults", agent_faults(row));
         json_array_append_new(list, row);
     }
     json_decref(last);
@@ -268,22 +245,17 @@ static const struct conf_object *find_mailbox(struct gateways *all, const char *
     return NULL;
 }
 
-/* A starting agent has not detected all its faults yet. Nodes of release 0.5 read the two texts. */
+/* A starting agent has not detected all its faults yet. */
 static void keep_previous_faults(json_t *report, const json_t *last)
 {
     json_t *faults = json_object_get(report, "faults");
-    json_t *previous = agent_faults(last);
 
-    JSON_FOR(json, previous) {
+    JSON_FOR(json, json_object_get(last, "faults")) {
         const struct service_fault fault = service_fault_from_json(json);
 
         if (json_array_size(faults) < AGENT_FAULTS_MAX && !service_faults_find(faults, &fault))
             json_array_append(faults, json);
     }
-    json_decref(previous);
-    json_object_update_missing_new(report,
-                                   json_pack("{s:s*, s:s*}", "stuck", x4_json_text(last, "stuck"),
-                                             "look", x4_json_text(last, "look")));
 }
 
 /* Records an agent's report. If another agent serves the mailbox, sends an error reply and returns
@@ -327,10 +299,9 @@ static bool parse_agent_report(json_t *body, const char **mailbox, const char **
                                json_int_t *valid_s)
 {
     const json_t *faults = json_object_get(body, "faults");
-    const char *stuck, *look;
 
-    if (json_unpack(body, "{s:s, s?s, s?I, s?s, s?s}", "drop-mailbox", mailbox, "folders", folders,
-                    "valid-s", valid_s, "stuck", &stuck, "look", &look))
+    if (json_unpack(body, "{s:s, s?s, s?I}", "drop-mailbox", mailbox, "folders", folders, "valid-s",
+                    valid_s))
         return false;
     if (json_object_get(body, "expected-ms")) /* This member is reserved for x400d. */
         return false;

@@ -328,8 +328,10 @@ def test_silence_raises_an_alarm_also_after_a_rename(mta, drop):
 
 
 def test_a_restart_of_x400drop_ends_no_alarm(mta, drop):
-    for said, holds in ({'stuck': 'no room'}, True), ({'starting': True}, True), ({}, False):
-        Api(mta).post('/v1/observations', {'drop-mailbox': 'ann', 'folders': 'one', 'valid-s': 60, **said})
+    report = {'drop-mailbox': 'ann', 'folders': 'one', 'valid-s': 60, 'faults': []}
+    fault = {'cause': 'other', 'text': 'no room'}
+    for said, holds in ({'faults': [fault]}, True), ({'starting': True}, True), ({}, False):
+        Api(mta).post('/v1/observations', report | said)
         assert ('folders-stopped' in problems(mta)) == holds
 
 

@@ -226,15 +226,13 @@ def test_two_broken_folders_are_two_alerts(mta, tmp_path):
         wait_for(lambda: list(alerts(mta)) == ['folders-stopped:fetch-fails:cy'], 'the first is resolved')
 
 
-def test_reports_of_other_releases(mta):
+def test_an_unknown_cause_is_a_fault_that_outlasts_a_restart(mta):
     def report(**members):
         Api(mta).post('/v1/observations', {'drop-mailbox': 'ann', 'folders': 'one', 'valid-s': 60, **members})
         return {name: alert['level'] for name, alert in alerts(mta).items()}
 
     mta.ctl('set', 'ann', 'drop-folders=true')
-    released = {'folders-stopped:stuck': 'stopped', 'folders': 'look'}
-    assert report(stuck='a', look='b') == report(faults=[], starting=True) == released
-    assert report(faults=[{'cause': 'new', 'text': 'a'}], stuck='a') == {'folders-stopped:other': 'stopped'}
+    assert report(faults=[{'cause': 'new', 'text': 'a'}]) == {'folders-stopped:other': 'stopped'}
     assert report(faults=[], starting=True) and not report(faults=[])
 
 

@@ -281,12 +281,8 @@ declare namespace Api {
     device?: Integer;
     /** The maximum number of seconds until the next status report, or 0 if x400drop is stopping. */
     'valid-s'?: Integer;
-    /** The current faults. If this is present, `stuck` and `look` are ignored. */
+    /** The current faults. */
     faults?: ServiceFault[];
-    /** Why files or mail cannot be transferred. */
-    stuck?: string;
-    /** Any other problem that requires an operator's attention. */
-    look?: string;
     /**
      * True if x400drop has not tried all operations yet. Its previous faults still apply.
      */

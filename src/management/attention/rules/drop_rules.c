@@ -43,7 +43,7 @@ static bool describe(const struct subject *s, struct finding *f)
         f->headline =
             TEXT("The drop folders of %s %s (%s)", conf_dn_leaf(dn), kind->headline, fault.object);
     } else {
-        f->part = fault.cause == FAULT_LOOK ? NULL : kind->name; /* as in release 0.5 */
+        f->part = kind->name;
         f->headline = TEXT("The drop folders of %s %s", conf_dn_leaf(dn), kind->headline);
     }
     if (kind->advice)

@@ -71,14 +71,13 @@ static int call_finish(struct client *client, struct api_call **call, json_t **a
     return error_of(&result);
 }
 
-static const char *first_text(const struct drop *d, const json_t *faults,
-                              enum alert_severity severity)
+static bool has_critical_fault(const struct drop *d, const json_t *faults)
 {
     JSON_FOR(json, faults) {
-        if (fault_severity(d, service_fault_from_json(json).cause) == severity)
-            return x4_json_text(json, "text");
+        if (fault_severity(d, service_fault_from_json(json).cause) == ALERT_CRITICAL)
+            return true;
     }
-    return NULL;
+    return false;
 }
 
 static int send_report(struct client *client, json_t *report)
@@ -119,29 +118,24 @@ static int fetch_last_report(struct drop *d, const char *name)
     return error;
 }
 
-/* Release 0.5 of x400d reads "stuck" and "look" instead of "faults", and rejects a long report. */
 static int report_status(struct drop *d, const char *name, int64_t valid_s)
 {
     json_t *faults = faults_list(d, FOR_X400D);
-    const char *stuck = first_text(d, faults, ALERT_CRITICAL);
     json_t *report;
     int error;
 
-    if (!stuck && !faults_have_cause(d, FAULT_MAILBOX_BUSY)) {
+    if (!has_critical_fault(d, faults) && !faults_have_cause(d, FAULT_MAILBOX_BUSY)) {
         flow_clear_failures(&d->in);
         flow_clear_failures(&d->out);
     }
-    report = json_pack("{s:s, s:s*, s:I, s:s*, s:s*, s:o, s:b, s:{s:o, s:o}}", "drop-mailbox", name,
-                       "folders", d->folders_id, "valid-s", (json_int_t)valid_s, "stuck", stuck,
-                       "look", first_text(d, faults, ALERT_WARNING), "faults", faults, "starting",
+    report = json_pack("{s:s, s:s*, s:I, s:o, s:b, s:{s:o, s:o}}", "drop-mailbox", name, "folders",
+                       d->folders_id, "valid-s", (json_int_t)valid_s, "faults", faults, "starting",
                        !d->has_checked_everything, "flows", "in", flow_json(&d->in), "out",
                        flow_json(&d->out));
     json_object_set_new(report, "device", json_integer(device_of_folders(d)));
     json_object_set(report, "instance", own_instance(d));
     error = send_report(d->client, report);
     d->client->local.is_refused = error == X4_EEXIST;
-    if (error == X4_EINVAL && json_object_del(report, "faults") == 0)
-        error = send_report(d->client, report);
     json_decref(report);
     return error;
 }
