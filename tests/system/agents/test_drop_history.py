@@ -299,6 +299,17 @@ def test_a_bounced_order_may_be_written_again(mta):
     assert drop.states('p') == ['not-delivered'] * 2
 
 
+def test_a_file_that_fails_again_is_resent_again(mta):
+    drop = Drop(mta, 'ann', {'p': mta.place.user('nobody')})
+    passed(drop, order=edifact(1))
+    for count, criteria in enumerate([('--state', 'failed')] * 2 + [('--reference', '1')], 2):
+        status, said = drop.run('resend', *criteria)
+        assert status == 0 and len(drop.names('p/out')) == 1 and not drop.names('p/failed'), said
+        passed(drop)
+        assert drop.states('p') == ['not-delivered'] * count
+        assert [row['id'] for row in drop.find('--state', 'failed')] == [drop.statuses('p')[-1]['id']]
+
+
 def test_a_held_copy_stays_when_the_original_bounces(office):
     mta = office.start().mta
     mta.ctl('connector', 'pause', mta.place.connector(office.peer.place))

@@ -148,6 +148,8 @@ static const char *reason_to_skip(const struct criteria *criteria, const struct 
 
     if (words_index(STATE_IN_OUT "|waiting", state) >= 0)
         return "is skipped, because it is still waiting or held";
+    if (match->has_later_attempt)
+        return "is skipped, because a later attempt has its file";
     if (match_is_in_failed(match) && name_is_notice(match->cell[COLUMN_LOCATION]))
         return "is skipped, because it has only a notice in the failed folder, and may have "
                "arrived";

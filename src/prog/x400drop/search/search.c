@@ -21,7 +21,7 @@ struct search {
     struct buf matches;
     json_t *seen_ids;
     json_t *resent_ids;   /* the submissions of which a copy is waiting */
-    json_t *failed_files; /* the paths in "failed" that belong to a record */
+    json_t *failed_files; /* by path in "failed": the ID of the record that the file belongs to */
     size_t abridged;
     struct buf text; /* the current record */
     bool is_incomplete;
@@ -239,6 +239,14 @@ static bool is_of_other_partner(struct drop *d, const struct search *s, const ch
            partner_named(d, partner.text)->address_count;
 }
 
+/* A file that fails again after a resend fits the records of all its attempts. It belongs to the
+ * last one, and IDs sort by time. */
+static void note_failed_file(struct search *s, struct path location, const char *id)
+{
+    if (strcmp(id, text_of(s->failed_files, location.text)) >= 0)
+        json_object_set_new_nocheck(s->failed_files, location.text, json_string(id));
+}
+
 static int add_submission(struct drop *d, struct search *s, json_t *record)
 {
     const json_t *times = json_object_get(record, "times");
@@ -254,7 +262,7 @@ static int add_submission(struct drop *d, struct search *s, json_t *record)
     if (is_waiting && x4_json_text(record, "resend-of"))
         json_object_set_new(s->resent_ids, text_of(record, "resend-of"), json_true());
     if (x4_json_text(record, "failed-file"))
-        json_object_set_new_nocheck(s->failed_files, location.text, json_true());
+        note_failed_file(s, location, text_of(record, "id"));
     /* The time "sent" is missing if the answer to the submission was lost. */
     if (!*submitted && submission_state(record) >= SUBMISSION_PENDING)
         submitted = text_of(times, "taken");
@@ -485,6 +493,24 @@ static int oldest_first(const void *x, const void *y)
     return order ? order : (int)a->number - (int)b->number;
 }
 
+/* The folder "failed" is listed with one attempt for each file. */
+static void mark_resent(const struct search *s, struct matches *matches)
+{
+    size_t kept = 0;
+
+    for (size_t i = 0; i < matches->count; i++) {
+        struct match match = matches->items[i];
+        const char *id = match.cell[COLUMN_ID];
+        const char *owner = x4_json_text_or(s->failed_files, match.cell[COLUMN_LOCATION], id);
+
+        match.is_being_resent = json_object_get(s->resent_ids, id) != NULL;
+        match.has_later_attempt = match_is_in_failed(&match) && strcmp(owner, id) != 0;
+        if (!match.has_later_attempt || !wants_failed_folder(s))
+            matches->items[kept++] = match;
+    }
+    matches->count = kept;
+}
+
 int search_run(struct drop *d, const struct criteria *criteria, struct matches *out)
 {
     struct search s = {criteria, .seen_ids = json_object(), .resent_ids = json_object(),
@@ -499,9 +525,8 @@ int search_run(struct drop *d, const struct criteria *criteria, struct matches *
         error = search_partners(d, &s, RECEIVED, visit_received);
     *out = (struct matches){(void *)s.matches.p, s.matches.len / sizeof(struct match), s.abridged,
                             s.is_incomplete};
-    for (size_t i = 0; !error && i < out->count; i++)
-        out->items[i].is_being_resent =
-            json_object_get(s.resent_ids, out->items[i].cell[COLUMN_ID]) != NULL;
+    if (!error)
+        mark_resent(&s, out);
     if (!error && out->count)
         qsort(out->items, out->count, sizeof(struct match), oldest_first);
     json_decref(s.seen_ids);

@@ -47,8 +47,9 @@ struct match {
     const char *checksum; /* empty if none was recorded */
     bool is_being_resent; /* A copy that "resend" has made is still waiting. */
     bool is_withdrawn;
-    size_t number;       /* counts the matches within one file, from 0 */
-    size_t interchanges; /* in the whole file */
+    bool has_later_attempt; /* The file in "failed" has been sent again, and has come back. */
+    size_t number;          /* counts the matches within one file, from 0 */
+    size_t interchanges;    /* in the whole file */
 };
 
 struct matches {
