@@ -224,10 +224,6 @@ static int read_answer(struct request *r, struct api_call *call)
     r->is_incomplete =
         slice_eq(slice_str(api_call_header(call, "X400-Incomplete")), SLICE_LIT("yes"));
     x4_json_replace(&r->json, is_json ? x4_json_parse(buf_view(&r->content)) : NULL);
-    if (http == 404 && r->may_be_unknown) {
-        x4_json_replace(&r->json, NULL);
-        return EXIT_DONE;
-    }
     if (http >= 400)
         return show_refusal(r, http, r->json);
     if (!is_whole)

@@ -28,14 +28,13 @@ struct request {
     struct ctl *ctl;
     int status; /* EXIT_DONE until something has failed */
     const char *method;
-    struct buf target;    /* path and query, as they go into the URL */
-    const char *too_long; /* error message if the target exceeds the limit */
-    int patience_s;       /* inactivity timeout; 0: no timeout */
-    bool may_be_unknown;  /* If an older daemon lacks the route, treat that as an empty response. */
-    bool is_quiet;        /* The caller reports an error response, which is in json. */
+    struct buf target;           /* path and query, as they go into the URL */
+    const char *too_long;        /* error message if the target exceeds the limit */
+    int patience_s;              /* inactivity timeout; 0: no timeout */
+    bool is_quiet;               /* The caller reports an error response, which is in json. */
     const char *idempotency_key; /* may be NULL */
     struct upload upload;
-    struct buf json_body; /* storage for upload.body when the body is JSON */
+    struct buf json_body;     /* storage for upload.body when the body is JSON */
     struct progress progress; /* of a paged search */
     bool has_rows;            /* An earlier page of the search was not empty. */
 
