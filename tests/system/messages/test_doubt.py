@@ -8,6 +8,7 @@ import threading
 
 import pytest
 
+from harness.apdu import utc
 from harness.api import Api
 from harness.doubt import crash_in_transfers
 from harness.mta import HANGS, X400CTL, wait_for
@@ -90,15 +91,19 @@ def test_a_bounce_of_a_repeated_transfer_may_be_about_the_repetition(routes):
     assert routes.safe_resends(sent) == [False]
 
 
+def restore(mta, file):
+    mta.ctl('backup', file)
+    mta.stop()
+    shutil.rmtree(mta.store)
+    assert mta.tool('--restore', file)[0] == 0
+    mta.start()
+
+
 def test_a_restore_puts_every_queued_message_in_doubt(routes, tmp_path):
     mta, held = routes.mta, routes.send()
     routes.command('hold')
     restored = [held, routes.send(), routes.send('--deferred', '+1h')]
-    mta.ctl('backup', tmp_path / 'backup.tar')
-    mta.stop()
-    shutil.rmtree(mta.store)
-    assert mta.tool('--restore', tmp_path / 'backup.tar')[0] == 0
-    mta.start()
+    restore(mta, tmp_path / 'backup.tar')
     new = routes.send()
     mta.restart()
     assert [Api(mta).get(f'/v1/queue/{item["item"]}').get('in-doubt', False) for item in mta.queue()
@@ -107,9 +112,25 @@ def test_a_restore_puts_every_queued_message_in_doubt(routes, tmp_path):
     assert routes.safe_resends(*restored, new) == [False, False, False, True]
 
 
+def test_cancelling_a_restored_message_does_not_make_it_resend_safe(office, tmp_path):
+    def submit(user):
+        return office.p3(user).submit([office.user('cy')], utc(2e9, 0x80))
+
+    mta = office.start().mta
+    sent = {'ann': submit('ann')}
+    restore(mta, tmp_path / 'backup.tar')
+    sent['bob'] = submit('bob')
+    for user, message in sent.items():
+        office.p3(user).cancel(message)
+    statuses = [Api(mta).get('/v1/track/status', id=message.local_id) for message in sent.values()]
+    assert [status['status'] for status in statuses] == ['not-delivered'] * 2
+    assert ['resend-safe' in status['recipients'][0] for status in statuses] == [False, True]
+
+
 @contextlib.contextmanager
 def losing_responses(mta, path, count):
-    """Relays connections from a socket at `path` to x400d. The first responses to submissions are lost."""
+    """Relays connections from a socket at `path` to x400d. The first responses to submissions are lost.
+    If count is 0, none is lost, but the socket disappears after the first."""
     def pass_requests(client, server, submissions):
         with contextlib.suppress(OSError):
             while octets := client.recv(65536):
@@ -126,6 +147,9 @@ def losing_responses(mta, path, count):
                 if submissions and len(lost) < count:
                     lost.append(octets)
                     break
+                if submissions and count == 0:
+                    path.unlink(missing_ok=True)
+                    octets = octets.replace(b'\r\n', b'\r\nConnection: close\r\n', 1)
                 client.sendall(octets)
             client.shutdown(socket.SHUT_RDWR)
 
@@ -141,11 +165,12 @@ def losing_responses(mta, path, count):
         threading.Thread(target=accept, daemon=True).start()
         yield
         listener.shutdown(socket.SHUT_RDWR)
-    assert lost
+    assert lost or count == 0
 
 
-def send_through(path):
-    return subprocess.run([X400CTL, '--socket', path, 'send', '--from', 'ann', '--to', 'bob', '--text', 't'],
+def send_through(path, *more):
+    arguments = ['send', '--from', 'ann', '--to', 'bob', '--text', 't', *more]
+    return subprocess.run([X400CTL, '--socket', path, *arguments],
                           capture_output=True, text=True, timeout=HANGS, check=False)
 
 
@@ -164,3 +189,11 @@ def test_send_has_an_exit_status_for_a_message_that_may_have_left(world):
     assert done.returncode == IN_DOUBT and 'may or may not' in done.stderr
     assert len(mta.messages('bob')) == 1
     assert send_through(mta.directory / 'absent').returncode == NOT_RUNNING
+
+
+def test_send_has_that_status_if_only_a_blind_copy_has_not_left(world):
+    mta = world.single()
+    with losing_responses(mta, mta.directory / 'relay', 0):
+        done = send_through(mta.directory / 'relay', '--bcc', 'ann')
+    assert done.returncode == IN_DOUBT and 'preceding recipients, but not to' in done.stderr
+    assert len(mta.messages('bob')) == 1 and not mta.messages('ann')
