@@ -63,7 +63,9 @@ int mta_in_salvage(struct mta_in *in, struct mta_work *w, const struct ber_error
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
     w->is_retained = true;
     mta_track_arrival(w, (struct mta_submitter){.user = NULL}, SLICE_NONE, &(struct ats){ATS_NONE});
-    mta_peer_learn(w, in->queue, in->is_1984); /* or it might not be able to read the report */
+    /* The peer has to be able to read the report. But extensions that seem to be missing may only
+     * be damaged, and must not prove that the peer is not PP. */
+    mta_peer_learn(w, in->queue, in->is_1984 || !mts_apdu_extensions(&w->apdu)->count);
     mta_fail_all(w, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION,
                  "the envelope violates the protocol");
     return X4_OK;

@@ -43,8 +43,9 @@ struct mta_peer {
 };
 
 /* Updates a peer's profile from an object that the peer has sent. `queue` is the queue of the
- * peer's connector, or NULL. is_1984 says that the association used 1984 P1. */
-void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue, bool is_1984);
+ * peer's connector, or NULL. hides_encoding says that the object's extensions prove nothing, for
+ * example because the association used 1984 P1. */
+void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue, bool hides_encoding);
 /* Resets the peer's profile, because the connector was removed or may now lead to another MTA. */
 void mta_peer_forget(struct mta *mta, struct mta_queue *queue);
 /* Updates the peer's traits in the queue item, if they have changed since the item was stored.

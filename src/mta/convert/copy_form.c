@@ -22,11 +22,11 @@ enum {
     FORM_KNOWN = 1 << 7,
 };
 
-void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue, bool is_1984)
+void mta_peer_learn(const struct mta_work *w, struct mta_queue *queue, bool hides_encoding)
 {
     if (!queue)
         return;
-    if (!is_1984)
+    if (!hides_encoding)
         mta_encoding_learn(w, queue);
     /* If a neighbour is in our domain, the trace that it sends ends with our domain (R2.5). */
     if (mts_apdu_trace(&w->apdu)->count > 0) {

@@ -245,6 +245,15 @@ def test_only_what_the_peer_has_written_is_evidence(link):
     assert learned_from([far, near], explicit(38, tlv(0x30, step(near, 'hub')))) == 'explicit'
 
 
+def test_extensions_that_cannot_be_decoded_are_no_evidence(link):
+    it = link(X410)
+    bad_criticality = tlv(0x81, b'\x09\x00')
+    it.pp.send([it.here.user('bob')], extensions(tlv(0x30, tlv(0xa0, integer(CORRELATOR)), bad_criticality)))
+    wait_for(lambda: it.pp.received or it.pp.unread, 'the report')
+    assert [report.kind for report in it.pp.take()] == [apdu.REPORT] and not it.pp.unread
+    assert it.learned() == {'domain': 'other', 'extensions': 'unknown'}
+
+
 def test_another_peer_is_unknown_again(link):
     it = link(NORMAL)
     it.pp_speaks()
