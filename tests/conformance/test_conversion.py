@@ -316,6 +316,7 @@ def test_downgrading_breaks_no_signature(bed):
     plain = endless(0xa0, decode(ipm(forwarded(ia5(b'e'))))[0].value)
     got = relay(bed, plain, SIGNED)
     assert (got.content, got.envelope.child(0x46).number()) == (plain, apdu.P2)
+    assert relay(bed, b'cipher', ENCRYPTED, types('0', *set_types(100))).content == b'cipher'
 
 
 def test_forwarded_envelope_loses_only_its_empty_set_of_extended_types(bed):

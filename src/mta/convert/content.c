@@ -148,12 +148,18 @@ static void portion_done(void *ctx, int result)
     release(c);
 }
 
+/* Has the operator restricted the peer's body parts by more than the defaults of 1984? */
+static bool is_restricted(const struct ipm_target *target)
+{
+    return ipm_refuses_any(target) && !target->keeps_unconvertible;
+}
+
 /* A probe has no content, and an encrypted one cannot be read. These are judged by the encoded
- * information types in their envelope. */
+ * information types in their envelope. Without a restriction, encrypted mail goes as it is. */
 static bool is_judged_by_types(const struct mta_work *w, const struct ipm_target *target)
 {
     return w->kind == STORE_PROBE ||
-           (ipm_refuses_any(target) &&
+           (is_restricted(target) &&
             mts_extension_find(&mta_work_envelope(w)->extensions,
                                MTS_EXT_CONTENT_CONFIDENTIALITY_ALGORITHM_IDENTIFIER));
 }
@@ -298,19 +304,18 @@ static const struct refusal *find_refusal(const struct mta_content *c,
                                           const struct mts_envelope *env)
 {
     const struct ipm_converted *made = &c->made;
-    const bool is_restricted = ipm_refuses_any(&c->target) && !c->target.keeps_unconvertible;
     const bool is_opaque = !c->conversion && is_protected(env);
 
     if (c->result == X4_EUNSUPP && made->obstacle == IPM_NEEDS_RECODING)
         return &conversion_prohibited[true];
     if (c->result == X4_EUNSUPP)
         return &obstacles[made->obstacle];
-    if (c->result == X4_ELIMIT && is_restricted)
+    if (c->result == X4_ELIMIT && is_restricted(&c->target))
         return &too_complex;
     if (c->result == X4_ELIMIT && (c->target.to_1984 || c->target.dropped.rank))
         return &obstacles[IPM_NO_1984_FORM];
     if (c->result)
-        return is_restricted ? &malformed : NULL;
+        return is_restricted(&c->target) ? &malformed : NULL;
     if (changes_octets(c) && ber_bit(&env->indicators, MTS_IMPLICIT_CONVERSION_PROHIBITED))
         return &conversion_prohibited[made->adapted];
     if (made->adapted && (c->sealed || is_opaque))
