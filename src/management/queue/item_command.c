@@ -134,7 +134,7 @@ static int begin_command(struct running_command *o)
     case ADMIN_QUEUE_REROUTE: return mta_reroute(mta, command->item, command->to, done);
     case ADMIN_QUEUE_PRIORITY:
         return mta_set_rank(mta, command->item, (enum mta_rank)command->rank, done);
-    case ADMIN_QUEUE_HOLD: return mta_hold(mta, command->item, NULL, done);
+    case ADMIN_QUEUE_HOLD: return mta_hold(mta, command->item, done);
     case ADMIN_QUEUE_RELEASE: return mta_release(mta, command->item, command->now, done);
     case ADMIN_QUEUE_DELETE: return mta_delete(mta, command->item, done);
     case ADMIN_QUEUE_RETURN:

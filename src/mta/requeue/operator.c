@@ -37,12 +37,12 @@ static void track_command(struct mta *mta, struct store_txn *txn, const struct m
 }
 
 /* Stores the item as held, waiting or ready, and moves it there. */
-static int move_to(struct mta *mta, struct mta_item *item, enum mta_place place, const char *reason,
+static int move_to(struct mta *mta, struct mta_item *item, enum mta_place place,
                    struct mta_done done)
 {
     const enum store_item_state state = mta_stored_state(place);
     struct store_txn *txn;
-    const int error = mta_item_rewrite(mta, item, state, reason, &txn);
+    const int error = mta_item_rewrite(mta, item, state, NULL, &txn);
 
     if (error)
         return error;
@@ -56,19 +56,18 @@ static int move_to(struct mta *mta, struct mta_item *item, enum mta_place place,
     return X4_OK;
 }
 
-int mta_hold(struct mta *mta, int64_t id, const char *reason, struct mta_done done)
+int mta_hold(struct mta *mta, int64_t id, struct mta_done done)
 {
     struct mta_item *item;
     const int error = find_movable(mta, id, &item);
 
-    return error ? error : move_to(mta, item, MTA_PLACE_HELD, reason, done);
+    return error ? error : move_to(mta, item, MTA_PLACE_HELD, done);
 }
 
 /* A held item waits for its deferred delivery time again. */
 static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_done done)
 {
-    return item->place == MTA_PLACE_HELD ? move_to(mta, item, MTA_PLACE_WAITING, NULL, done)
-                                         : X4_EAGAIN;
+    return item->place == MTA_PLACE_HELD ? move_to(mta, item, MTA_PLACE_WAITING, done) : X4_EAGAIN;
 }
 
 /* ---- releasing ------------------------------------------------------------------------------- */
@@ -175,7 +174,7 @@ static int release_held(struct mta *mta, struct mta_item *item, release_fn *in_i
 static int put_back(struct mta *mta, struct mta_item *item, struct mta_done done)
 {
     const bool waits = item->next_ms > mta_wall(mta);
-    const int error = move_to(mta, item, waits ? MTA_PLACE_WAITING : MTA_PLACE_READY, NULL, done);
+    const int error = move_to(mta, item, waits ? MTA_PLACE_WAITING : MTA_PLACE_READY, done);
 
     if (!error)
         mta_kick(item->queue);

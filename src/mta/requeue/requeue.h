@@ -18,9 +18,7 @@
 /* These return X4_ENOTFOUND if there is no such item, and X4_ESTATE while it is being sent. After
  * X4_OK, done is called when the command is durable. */
 
-/* Holds an item. The reason is stored until the item is released; NULL selects the default
- * reason. */
-int mta_hold(struct mta *mta, int64_t item, const char *reason, struct mta_done done);
+int mta_hold(struct mta *mta, int64_t item, struct mta_done done);
 /* Releases a held item, or retries a waiting item immediately. Unless `now` is set, a deferred item
  * still waits for its deferred delivery time (X4_EAGAIN if it is already waiting). */
 int mta_release(struct mta *mta, int64_t item, bool now, struct mta_done done);

@@ -574,8 +574,7 @@ static void a_changed_reason_is_found(void **state)
     bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("content"));
     item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
     assert_int_equal(queued("reason:operator"), 0);
-    assert_int_equal(
-        mta_hold(b->mta, cached(b->mta, item->id), NULL, (struct mta_done){.fn = NULL}), 0);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, item->id), (struct mta_done){.fn = NULL}), 0);
     queued("reason:operator"); /* before the commit */
     bench_advance(b, 1000);
     assert_int_equal(queued("reason:operator"), 1);

@@ -221,8 +221,8 @@ static void test_held_mail_is_not_late_but_not_forgotten(void **state)
     submit(1, MTS_URGENT);
     assert_attention("look closed 1");
     item = mta_queue_first(mta_find_queue(p->a.mta, p->a.connector), MTA_RANK_URGENT);
-    assert_int_equal(
-        mta_hold(p->a.mta, cached(p->a.mta, item->id), NULL, (struct mta_done){.fn = NULL}), X4_OK);
+    assert_int_equal(mta_hold(p->a.mta, cached(p->a.mta, item->id), (struct mta_done){.fn = NULL}),
+                     X4_OK);
     pair_advance(p, HOUR - SECOND);
     assert_attention("");
     pair_advance(p, 2 * SECOND);

@@ -551,7 +551,7 @@ static void the_operator_steers_the_queue(void **state)
     bench_submit(b, &(struct letter){.recipients = {BOB}, .report = MTS_NON_DELIVERY_REPORT},
                  CONTENT);
     item = first_item(b, TO_PARIS);
-    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), NULL, done), X4_OK);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), done), X4_OK);
     bench_settle(b);
     assert_int_equal(result, X4_OK);
     bench_restart(b);

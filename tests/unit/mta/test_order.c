@@ -47,7 +47,7 @@ static void released_items_have_their_old_places(void **state)
 
     fill(b, ids, MANY);
     for (size_t i = 0; i < MANY / 2; i++)
-        assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[i * STRIDE % MANY]), NULL, nobody), 0);
+        assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[i * STRIDE % MANY]), nobody), 0);
     for (size_t i = 0; i < MANY / 2; i++)
         assert_int_equal(mta_release(b->mta, cached(b->mta, ids[i * STRIDE % MANY]), false, nobody),
                          0);
@@ -117,7 +117,7 @@ static void a_refused_item_goes_behind_those_that_wait(void **state)
     item = take_cached(b->mta, mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
     item->refusals = 1;
     mta_queue_move(item, MTA_PLACE_READY);
-    assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[2]), NULL, nobody), 0);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[2]), nobody), 0);
     assert_int_equal(mta_undo_hold(b->mta, cached(b->mta, ids[2]), nobody), 0);
     bench_finish_fetches(b);
     assert_order(b, (int64_t[]){ids[1], ids[2], ids[0]}, 3);
@@ -130,10 +130,10 @@ static void orders_before_a_commit_all_last(void **state)
     int64_t ids[2] = {0};
 
     fill(b, ids, 2);
-    assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[1]), NULL, nobody), 0);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[1]), nobody), 0);
     for (size_t i = 0; i < 2; i++)
         assert_int_equal(mta_set_rank(b->mta, cached(b->mta, ids[i]), MTA_RANK_URGENT, nobody), 0);
-    assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[0]), NULL, nobody), 0);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, ids[0]), nobody), 0);
     bench_advance(b, 1000);
     bench_restart(b);
     for (size_t i = 0; i < 2; i++) {

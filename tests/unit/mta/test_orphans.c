@@ -77,8 +77,7 @@ static void assert_released_to(struct bench *b, bool renewed_before, const char 
     mta_queue_open_failed(b->mta, berlin, 144, "no answer");
     bench_settle(b);
     id = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NORMAL)->id;
-    assert_int_equal(mta_hold(b->mta, cached(b->mta, id), NULL, (struct mta_done){.fn = NULL}),
-                     X4_OK);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, id), (struct mta_done){.fn = NULL}), X4_OK);
     if (!renewed_before)
         renew(b, TO_PARIS);
     bench_settle(b);

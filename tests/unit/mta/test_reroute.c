@@ -781,7 +781,7 @@ static void a_release_does_not_outrun_the_deferred_time(void **state)
     int64_t item = defer(b);
 
     assert_int_equal(mta_release(b->mta, cached(b->mta, item), false, done), X4_EAGAIN);
-    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), NULL, done), X4_OK);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), done), X4_OK);
     bench_settle(b);
     assert_int_equal(mta_release(b->mta, cached(b->mta, item), false, done), X4_OK);
     bench_settle(b);
@@ -798,8 +798,7 @@ static void held_beyond_its_time_it_goes_when_released(void **state)
     struct bench *b = *state;
     int64_t item = defer(b);
 
-    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), NULL, (struct mta_done){.fn = NULL}),
-                     X4_OK);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), (struct mta_done){.fn = NULL}), X4_OK);
     bench_advance(b, 2 * HOUR_MS);
     assert_int_equal(bench_entries(b, BOX_JIM), 0);
     assert_int_equal(

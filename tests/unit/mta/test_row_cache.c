@@ -380,7 +380,7 @@ static void hold_it(void *ctx, int result, size_t count)
     struct answer *a = ctx;
 
     assert_true(result == X4_OK && count == 1);
-    assert_int_equal(mta_hold(a->mta, a->id, NULL, MTA_NO_CALLBACK), X4_OK);
+    assert_int_equal(mta_hold(a->mta, a->id, MTA_NO_CALLBACK), X4_OK);
     request(&(struct bench){.mta = a->mta}, a->id, a, NULL);
 }
 
@@ -457,7 +457,7 @@ static void a_release_whose_item_has_lost_its_rows_meanwhile_is_refused(void **s
 
     submit(b, 1, CONTENT);
     item = first(b);
-    assert_int_equal(mta_hold(b->mta, item->id, NULL, MTA_NO_CALLBACK), X4_OK);
+    assert_int_equal(mta_hold(b->mta, item->id, MTA_NO_CALLBACK), X4_OK);
     bench_settle(b);
     count_reads(b->store);
     order_release(b, item->id, &a);

@@ -76,7 +76,7 @@ static void orders_are_told_with_their_user(void **state)
     const char *returned = bench_submit(b, &letter, CONTENT), *deleted;
     const int64_t item = first_item(b, TO_PARIS);
 
-    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), NULL, eve), X4_OK);
+    assert_int_equal(mta_hold(b->mta, cached(b->mta, item), eve), X4_OK);
     assert_int_equal(mta_release(b->mta, cached(b->mta, item), false, eve), X4_OK);
     bench_finish_fetches(b);
     assert_int_equal(
