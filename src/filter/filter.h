@@ -5,9 +5,9 @@
  *
  * A filter selects rows of a list, such as the queue or the events, and all its terms must match.
  * a,b means either value, a leading - negates a term, and "..." quotes (with \" and \\ inside). A
- * word without a field is searched for in all texts. Each list has its own table of fields. The
- * functions parse a filter, test rows against it, find which fields and period of time it concerns,
- * and write a term for programs that build filters. */
+ * Message-ID in < > needs no quotes. A word without a field is searched for in all texts. Each list
+ * has its own table of fields. The functions parse a filter, test rows against it, find which
+ * fields and period of time it concerns, and write a term for programs that build filters. */
 #pragma once
 
 #include "base/arena.h"

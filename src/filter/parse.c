@@ -200,6 +200,21 @@ static bool read_text(struct parser *p, char *to)
     return !quoted;
 }
 
+/* Copies a value of the form <left@right>, if there is one. A pasted Message-ID may have blanks,
+ * commas and quotes, and follows a blank if its header line was pasted too. */
+static bool read_message_id(struct parser *p, char *to)
+{
+    const char *id = p->at + strspn(p->at, BLANKS);
+    const size_t len = *id == '<' ? 1 + strcspn(id + 1, "<>") : 0;
+
+    if (id[len] != '>' || !memchr(id, '@', len) || !strchr("," BLANKS, id[len + 1]))
+        return false;
+    memcpy(to, id, len + 1);
+    to[len + 1] = '\0';
+    p->at = id + len + 1;
+    return true;
+}
+
 /* A duration requires a unit, because a bare 10 could mean seconds or minutes. */
 static bool read_quantity(enum filter_type type, const char *text, int64_t now_ms, int64_t *out)
 {
@@ -347,7 +362,8 @@ static int read_value(struct parser *p, struct filter_term *term)
     char text[FILTER_TEXT_MAX + 1];
     int64_t number = 0;
 
-    if (!read_quantity_text(p, field->type, term->relation, text) && !read_text(p, text))
+    if (!read_quantity_text(p, field->type, term->relation, text) && !read_message_id(p, text) &&
+        !read_text(p, text))
         return refuse_term(p, "the closing quote is missing");
     /* An empty value would match everything, and commands act on what matches. */
     if (!*text)

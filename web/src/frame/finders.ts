@@ -6,14 +6,13 @@ import { activeKeys } from '../keys';
 import { connectorHref, live } from '../live';
 import { PAGES, type Finder, type Found } from '../pages';
 import { objectHref } from '../pages/connectors/links';
-import { messageIdIn } from '../pages/track/filter';
 import { quoteValue, type MenuItem } from '../ui';
 
 const TYPING_MS = 120;
 
 /** By the form of the text alone. */
 function recognise(text: string): Found[] {
-  if (messageIdIn(text))
+  if (/^\s*(message-id:\s*)?<[^<>]+@[^<>]+>\s*$/i.test(text))
     return [
       {
         kind: 'track',

@@ -34,7 +34,6 @@ import { Correspondent } from '../correspondent';
 import { CHANGE } from '../mailboxes/entry-actions';
 import { usePaging } from '../mailboxes/paging';
 import { RowLabel } from '../message/label';
-import { asFilter } from '../track/filter';
 import { ArchivedMessage } from './entry';
 import { ResendDialog } from './resend';
 
@@ -184,7 +183,6 @@ function Export({ selection }: { selection: RowSelection<Row> }) {
 
 function Search({ id }: { id?: Api.Id }) {
   const q = param('q');
-  const filter = asFilter(q);
   const server = live.status.value?.server ?? '';
   const [keeping, setKeeping] = useState<Keeping>();
   const fields = useApi('GET /v1/archive/fields').data;
@@ -193,10 +191,16 @@ function Search({ id }: { id?: Api.Id }) {
     setKeeping(page);
     return page;
   }
-  const { list, pager } = usePaging({ filter, sort: '' }, load, [live.revision.value], {
+  const { list, pager } = usePaging({ filter: q, sort: '' }, load, [live.revision.value], {
     audited: true,
   });
-  const selection = useRowSelection({ filter, list, load, id: idOf, ms: (row) => row['time-ms'] });
+  const selection = useRowSelection({
+    filter: q,
+    list,
+    load,
+    id: idOf,
+    ms: (row) => row['time-ms'],
+  });
   const isEmpty = !list.data?.items.length;
   const isUnused = keeping?.enabled === false && isEmpty && !q;
   const retention = keeping?.enabled && (
@@ -207,7 +211,7 @@ function Search({ id }: { id?: Api.Id }) {
   return (
     <Split detail={id && <ArchivedMessage key={id} id={id} />}>
       <PageHead title="Archive" note={list.loading ? 'searching…' : retention}>
-        <CopyAsCtl args={filter ? [...EXPORT, '--filter', filter] : EXPORT} />
+        <CopyAsCtl args={q ? [...EXPORT, '--filter', q] : EXPORT} />
         <Button onClick={list.reload}>Refresh</Button>
         <Export selection={selection} />
       </PageHead>

@@ -5,7 +5,6 @@ import { call } from '../../api';
 import { useLoad } from '../../resource';
 import { Button, Dialog, Hints, TextField } from '../../ui';
 import { allRows } from '../bulk/plan';
-import { asFilter } from '../track/filter';
 import { CHANGE, ChangeEntries, loadEntries } from './entry-actions';
 
 async function find(filter: string, signal: AbortSignal) {
@@ -30,7 +29,7 @@ async function find(filter: string, signal: AbortSignal) {
 export function DeleteEverywhere() {
   const [step, setStep] = useState<'filter' | 'search'>();
   const [text, setText] = useState('');
-  const filter = asFilter(text).trim();
+  const filter = text.trim();
   const found = useLoad(step === 'search' ? filter : null, (signal) => find(filter, signal));
   const close = () => setStep(undefined);
   function edit(typed: string) {

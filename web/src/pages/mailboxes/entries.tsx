@@ -22,7 +22,6 @@ import { useRowSelection } from '../bulk/rows';
 import { Correspondent } from '../correspondent';
 import { whyNotDelivered } from '../message/envelope';
 import { RowLabel } from '../message/label';
-import { asFilter } from '../track/filter';
 import { mailboxChanges, writeTest } from './draft';
 import { CHANGE, ChangeEntries, loadEntries } from './entry-actions';
 import { mailboxHref } from './names';
@@ -141,15 +140,20 @@ export function Entries({
 }) {
   const [dn, q, sort] = [box.mailbox, param('q'), param('sort')];
   const fields = useApi('GET /v1/mailboxes/entries/fields');
-  const filter = asFilter(q);
   const load = (query: Query, signal?: AbortSignal) => loadEntries(dn, query, signal);
-  const { list, pager, total } = usePaging({ filter, sort }, load, [
+  const { list, pager, total } = usePaging({ filter: q, sort }, load, [
     mailboxChanges.value,
     box.entries,
   ]);
   const { subjects, error } = useSubjects(dn, list.data?.items ?? []);
   const id = (row: Row) => row.id;
-  const selection = useRowSelection({ filter, list, load, id, ms: (row) => row['delivered-ms'] });
+  const selection = useRowSelection({
+    filter: q,
+    list,
+    load,
+    id,
+    ms: (row) => row['delivered-ms'],
+  });
   const save = () => selection.download(`${box.name}.mbox`, `/v1/mailboxes${encodePath(dn)}/mbox`);
   const empty = box.entries ? (
     <Empty

@@ -32,7 +32,6 @@ import {
 } from '../../ui';
 import { collect, EXPORTED_MOST, exportFound } from '../events/search';
 import { RowLabel } from '../message/label';
-import { asFilter } from './filter';
 import { TrackedMessage } from './message';
 import { Retention } from './timeline';
 import { outcomeOf, summaryOf, worstFirst } from './words';
@@ -160,7 +159,7 @@ const asksForSubjects = (peer: string) => (!peer && may('contents')) || undefine
 const isIdentifier = (text: string) => /^\s*(\[.*;.*\]|c=.*;l=\S+)\s*$/i.test(text);
 
 function asker(q: string, peer: string, more: Query, signal?: AbortSignal) {
-  const wanted = isIdentifier(q) ? { 'mts-id': q.trim() } : { filter: asFilter(q) };
+  const wanted = isIdentifier(q) ? { 'mts-id': q.trim() } : { filter: q };
   return (cursor?: number) =>
     call('GET /v1/track/search', { query: { ...wanted, ...more, cursor }, peer, signal });
 }
@@ -271,7 +270,7 @@ export default function Track() {
   return (
     <Split detail={id && <TrackedMessage key={id} mtsId={id} title={title} />}>
       <PageHead title="Track" note={list.loading ? 'searching…' : note}>
-        <CopyAsCtl args={isIdentifier(q) ? ['track', q] : ['track', '--filter', asFilter(q)]} />
+        <CopyAsCtl args={isIdentifier(q) ? ['track', q] : ['track', '--filter', q]} />
         <Button onClick={list.reload}>Refresh</Button>
         <Button onClick={() => exportMessages(q, peer)}>Export CSV</Button>
       </PageHead>
