@@ -252,6 +252,22 @@ static bool has_passed(const struct impact *h, const struct conf_object *o, cons
            end_ms <= h->now_ms;
 }
 
+/* An away-deputy stays set when its absence is over. A later absence that is meant for the deputy
+ * would then send the mail to the wrong person. */
+static bool has_outdated_away_deputy(const struct impact *h, const struct conf_object *before,
+                                     const struct conf_object *after)
+{
+    if (!json_object_get(after->json, "away-deputy") || is_new_value(before, after, "away-deputy"))
+        return false;
+    if (!conf_str(after, "deputy") || !(conf_flags(after, "deputy-when") & 1u << CONF_WHEN_AWAY))
+        return false;
+    if (has_passed(h, after, "away-until") ||
+        strcmp(conf_str(after, "deputy"), conf_str(after, "away-deputy")) == 0)
+        return false;
+    return has_passed(h, before, "away-until") ||
+           (!h->renamed && conf_differs(before, after, "deputy"));
+}
+
 void impact_check_numbers(struct impact *h, const struct conf_object *before,
                           const struct conf_object *after)
 {
@@ -266,6 +282,11 @@ void impact_check_numbers(struct impact *h, const struct conf_object *before,
         impact_report(h, IMPACT_IMPLAUSIBLE, after,
                       "the absence ended on %s, so no mail will be forwarded for it",
                       conf_str(after, "away-until"));
+    if (has_outdated_away_deputy(h, before, after))
+        impact_report(h, IMPACT_IMPLAUSIBLE, after,
+                      "during the absence, mail goes to the away-deputy %s, not to the deputy %s. "
+                      "To use the deputy, clear away-deputy",
+                      conf_str(after, "away-deputy"), conf_str(after, "deputy"));
     for (size_t i = 0; i < after->class_->count; i++) {
         const struct conf_attribute *a = &after->class_->attributes[i];
         const json_t *value = a->type == CONF_INT ? json_object_get(after->json, a->name) : NULL;

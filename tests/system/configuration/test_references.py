@@ -85,3 +85,8 @@ def test_an_absence_leaves_the_deputy_for_other_occasions(mta):
     mta.ctl('set', 'ann', 'enabled=false')
     assert gets_the_mail() == ['bob']
     assert 'cannot forward to itself' in mta.run('set', 'ann', 'away-deputy=ann')[2]
+    # The away-deputy of the past absence is still set when the next one is meant for the deputy.
+    mta.ctl('set', 'ann', 'enabled=true')
+    [warning] = mta.ctl('set', 'ann', 'deputy-when=away', 'away-until=2090-01-01')['harms']
+    assert 'goes to the away-deputy cy, not to the deputy bob' in warning['text']
+    assert not mta.ctl('set', 'ann', 'away-until=2091-01-01').get('harms')
