@@ -8,6 +8,8 @@ import { Button } from './button';
 export interface Selection {
   /** All that match, loaded or not, apart from `ids`. */
   all: boolean;
+  /** When all were selected, by the browser's clock. Otherwise 0. */
+  allAt: number;
   /** The ticked rows or, if `all`, the unticked ones. */
   ids: readonly string[];
   isEmpty: boolean;
@@ -27,24 +29,25 @@ function lockOf(list?: Resource<unknown>) {
 
 /** It ends when `scope`, usually the filter, changes: "all" must never come to mean other rows. */
 export function useSelection(scope = '', list?: Resource<unknown>): Selection {
-  const none = { scope, all: false, ids: new Set<string>() };
+  const none = { scope, all: false, allAt: 0, ids: new Set<string>() };
   const [state, setState] = useState(none);
   if (state.scope !== scope) setState(none);
-  const { ids, all } = state.scope === scope ? state : none;
+  const { ids, all, allAt } = state.scope === scope ? state : none;
   const lock = lockOf(list);
   function tick(changed: readonly string[], on: boolean) {
     const next = new Set(ids);
     for (const id of changed) next[on === all ? 'delete' : 'add'](id);
-    if (!lock) setState({ scope, all, ids: next });
+    if (!lock) setState({ scope, all, allAt, ids: next });
   }
   return {
     all,
+    allAt,
     ids: [...ids],
     isEmpty: !all && !ids.size,
     lock,
     has: (id) => all !== ids.has(id),
     tick,
-    selectAll: () => setState({ ...none, all: !lock }),
+    selectAll: () => setState({ ...none, all: !lock, allAt: lock ? 0 : Date.now() }),
     clear: () => setState(none),
   };
 }

@@ -77,9 +77,9 @@ task(7, async (world) => {
     [100, 9900, 10_000],
   );
   const audit =
-    'otto started bulk return of 100 queued items (filter: to:eva; reason: Eva has left)';
+    /otto started bulk return of 100 queued items \(filter: to:eva age>=\d+ms; reason: Eva has left\)/;
   await until('the audit', async () =>
-    JSON.stringify(await london.api('GET /v1/events/search?filter=number:20170')).includes(audit),
+    audit.test(JSON.stringify(await london.api('GET /v1/events/search?filter=number:20170'))),
   );
 });
 
@@ -154,6 +154,20 @@ task(10, async (world) => {
   await otto.click('Reroute 29 messages');
   await otto.sees('29 messages rerouted.');
   assert.deepEqual([await total(london, 'connector:berne'), await total(london)], [29, 30]);
+});
+
+test('all messages are those that were queued when they were selected', async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.fill({ to: paris.user('Bob'), count: 3 });
+  const otto = await world.signIn(admin, 'otto', '/queue');
+  await otto.click('Select all 3');
+  await otto.sees('New mail is not listed');
+  await london.send(paris.user('Later'));
+  await otto.click('Hold 3');
+  await otto.click('Hold 3 messages');
+  await otto.sees('3 messages held.');
+  await otto.sees(otto.row('Later'));
+  assert.equal(await total(london, 'state:held'), 3);
 });
 
 test('a viewer reads a long queue to its end, and can order nothing', async (world) => {

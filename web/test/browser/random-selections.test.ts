@@ -53,7 +53,7 @@ const LISTS: Record<string, List> = {
       'kind:message -state:held': ({ isMarked }) => !isMarked,
       'kind:message age>1h': olderThan(DAY_MS / 24),
     },
-    actions: { Hold: 'marked', Release: 'unmarked', Return: 'gone' },
+    actions: { Hold: 'marked', Release: 'unmarked', Return: 'gone', Delete: 'gone' },
     async read(mta) {
       const { items } = await mta.api<Api.QueuePage>(
         'GET /v1/queue?filter=kind:message&limit=1000',
@@ -169,6 +169,12 @@ async function act(who: Operator, selected: Selected, model: Model, random: Rand
 for (const seed of (process.env.SEEDS ?? '2').split(' ').map(Number)) {
   test(`random selections of two administrators agree with a model, seed ${seed}`, async (world) => {
     const { london, ada, alan } = await usedSite(world);
+    // A deletion from the queue would otherwise wait 20 seconds for Undo.
+    for (const who of [ada, alan])
+      await who.page.route(/queue\/orders$/, (route) => {
+        const order = route.request().postDataJSON() as Api.Order;
+        return route.continue({ postData: order['delay-s'] ? { ...order, 'delay-s': 1 } : order });
+      });
     const random = randomOf(seed);
     const model: Model = new Map();
     for (const list of Object.values(LISTS)) model.set(list, await list.read(london));

@@ -103,6 +103,11 @@ test('an export has the selected entries', async () => {
   await ada.open('/mailboxes/bob');
   for (const row of [0, 1, 2]) await ada.click(tick(ada, row));
   assert.equal(await inMbox(), 3);
+
+  await ada.open('/events?each=1&q=until:-1h');
+  for (const row of [0, 2]) await ada.click(tick(ada, row));
+  const csv = readFileSync(await ada.download('Export CSV'), 'utf8');
+  assert.equal(csv.trim().split('\r\n').length, 3);
 });
 
 test('Send again names the new recipient, and a lost response sends no second copy', async () => {

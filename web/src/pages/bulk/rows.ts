@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The selection in a list that is shown a page at a time. It extends over all pages.
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { apiUrl } from '../../api';
 import { clockOffset } from '../../clock';
 import type { Query } from '../../format';
@@ -34,24 +34,20 @@ export function useRowSelection<T>({ filter, list, id, ms, load }: Source<T>): R
   const selection = useSelection(filter, list);
   const { all, ids, lock, has } = selection;
   const seen = useMemo(() => new Map<string, T>(), [filter]);
-  const allAt = useRef(0);
+  const allAt = selection.allAt + clockOffset.peek();
   useLayoutEffect(() => {
     const shown = lock ? [] : (list.data?.items ?? []);
-    const late = shown.filter((row) => !seen.has(id(row)) && ms(row) > allAt.current);
+    const late = shown.filter((row) => !seen.has(id(row)) && ms(row) > allAt);
     for (const row of shown) seen.set(id(row), row);
     if (all && late.length) selection.tick(late.map(id), false);
   }, [list.data, lock]);
   const newestFirst = (a: T, b: T) => ms(b) - ms(a) || Number(BigInt(id(b)) - BigInt(id(a)));
   const ticked = () => [...seen.values()].filter((row) => has(id(row))).sort(newestFirst);
-  const end = () => Math.max(allAt.current, ...ticked().slice(0, 1).map(ms));
+  const end = () => Math.max(allAt, ...ticked().slice(0, 1).map(ms));
   return {
     ...selection,
     filter,
     hasRows: Boolean(list.data?.items.length),
-    selectAll() {
-      allAt.current = Date.now() + clockOffset.peek();
-      selection.selectAll();
-    },
     async rows(signal, more) {
       if (!all) return ticked();
       const last = end();

@@ -26,6 +26,7 @@ import {
   Time,
   useSelection,
   type Column,
+  type Selection,
 } from '../../ui';
 import { AcknowledgeDialog, type Seen } from './acknowledge';
 import { Catalogue, CatalogueEntry } from './catalogue';
@@ -158,13 +159,21 @@ function Totals({ rows, unseen }: { rows: Rows; unseen: number }) {
   );
 }
 
-function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: string }) {
+const rowId = (event: Api.Event, grouped: boolean) =>
+  grouped ? groupKey(event) : String(event.seq);
+
+function List(props: {
+  list: ReturnType<typeof useEvents>;
+  selection: Selection;
+  fresh: Rows;
+  seq?: string;
+}) {
+  const { selection } = props;
   const { view, loadMore, unfinished } = props.list;
   const { grouped } = props.fresh;
   const rows = useStill(props.fresh, view);
-  const selection = useSelection(view, props.list);
   const [seen, setSeen] = useState<Seen>();
-  const id = ({ last }: Row) => (grouped ? groupKey(last) : String(last.seq));
+  const id = ({ last }: Row) => rowId(last, grouped);
   const chosen = seenIn(rows.items.filter((row) => selection.has(id(row))));
   const current = rows.items.find(({ last }) => String(last.seq) === props.seq);
   const empty = !rows.next && (
@@ -212,6 +221,8 @@ function LogBook({ seq }: { seq?: string }) {
   const q = param('q');
   const grouped = !param('each');
   const list = useEvents(q, grouped);
+  const selection = useSelection(list.view, list);
+  const isWanted = (event: Api.Event) => selection.isEmpty || selection.has(rowId(event, grouped));
   const fields = useApi('GET /v1/events/fields').data;
   const tabs = [
     { id: 'groups', label: 'Grouped', href: withQuery('/events', { q }) },
@@ -223,7 +234,7 @@ function LogBook({ seq }: { seq?: string }) {
     <Split detail={seq && <EventDetail key={seq} seq={seq} />}>
       <PageHead title="Events">
         <CopyAsCtl args={['events', ...(grouped ? ['--groups'] : []), '--filter', q]} />
-        <Button onClick={() => exportEvents('events.csv', q)}>Export CSV</Button>
+        <Button onClick={() => exportEvents(q, isWanted)}>Export CSV</Button>
         <a class="button" href="/events/report">
           Shift report
         </a>
@@ -235,7 +246,7 @@ function LogBook({ seq }: { seq?: string }) {
         chips={CHIPS}
         placeholder="Keyword, or a filter such as connector:paris since:-2h"
       />
-      <Loaded resource={list}>{(fresh) => <List {...{ list, fresh, seq }} />}</Loaded>
+      <Loaded resource={list}>{(fresh) => <List {...{ list, selection, fresh, seq }} />}</Loaded>
     </Split>
   );
 }

@@ -77,24 +77,30 @@ export function exportFound<T>(
     );
 }
 
-export async function exportEvents(name: string, filter: string): Promise<void> {
+export async function exportEvents(filter: string, isWanted: (event: Api.Event) => boolean) {
   const head =
     'seq time severity number category connector mts-id user text acknowledged-by comment';
-  exportFound(name, await findEvents(filter, EXPORTED_MOST), head.split(' '), (event) => {
-    const { seq, severity, number, category, fields, text, acknowledged: note } = event;
-    const about = [fields.connector, fields['mts-id'], fields.user];
-    return [
-      [
-        seq,
-        iso(event['time-ms']),
-        severity,
-        number,
-        category,
-        ...about,
-        text,
-        note?.user,
-        note?.comment,
-      ],
-    ];
-  });
+  const found = await findEvents(filter, EXPORTED_MOST);
+  exportFound(
+    'events.csv',
+    { ...found, items: found.items.filter(isWanted) },
+    head.split(' '),
+    (event) => {
+      const { seq, severity, number, category, fields, text, acknowledged: note } = event;
+      const about = [fields.connector, fields['mts-id'], fields.user];
+      return [
+        [
+          seq,
+          iso(event['time-ms']),
+          severity,
+          number,
+          category,
+          ...about,
+          text,
+          note?.user,
+          note?.comment,
+        ],
+      ];
+    },
+  );
 }

@@ -52,8 +52,16 @@ async function follow(first: Api.Job, onDone?: () => void) {
   onDone?.();
 }
 
-export async function preview(order: Api.Order, signal?: AbortSignal): Promise<Api.OrderPreview> {
-  const request = { body: order, query: { 'dry-run': true }, signal };
+/** Leaves out the mail that has arrived since all were selected. An age needs no common clock. */
+export const withoutLater = (filter = '', allAt?: number): string =>
+  allAt ? `${filter} age>=${Math.max(0, Date.now() - allAt)}ms`.trim() : filter;
+
+export async function preview(
+  { allAt, ...order }: Api.Order & { allAt?: number },
+  signal?: AbortSignal,
+): Promise<Api.OrderPreview> {
+  const body = allAt ? { ...order, filter: withoutLater(order.filter, allAt) } : order;
+  const request = { body, query: { 'dry-run': true }, signal };
   return (await call('POST /v1/queue/orders', request)) as Api.OrderPreview;
 }
 

@@ -5,11 +5,12 @@ import { asApiError, isCancelled } from '../../api';
 import { count, nameOf } from '../../format';
 import { live } from '../../live';
 import { useApi, useLoad } from '../../resource';
-import { Checkbox, CopyAsCtl, Loaded, SelectField, TextField } from '../../ui';
+import { Checkbox, CopyAsCtl, Loaded, SelectField, TextField, type Selection } from '../../ui';
 import { Confirm, type Summary } from '../bulk/confirm';
 import { begin, Described, preview, WORDS } from './jobs';
 
-export type Target = Pick<Api.Order, 'ids' | 'filter' | 'except' | 'state' | 'connector'>;
+export type Target = Pick<Api.Order, 'ids' | 'filter' | 'except' | 'state' | 'connector'> &
+  Partial<Pick<Selection, 'allAt'>>;
 
 const UNDO_SECONDS = 20;
 const NAMED_MOST = 5;
@@ -122,8 +123,9 @@ function summarize(shown: Api.OrderPreview): Summary {
 }
 
 /** x400ctl's options have the names of the order's members. */
-function ctlWords({ action, ids = [], ...members }: Api.Order): string[] {
+function ctlWords({ action, ids = [], ...members }: Api.Order & Target): string[] {
   const options = Object.entries(members).flatMap(([name, value]) => {
+    if (name === 'allAt') return [];
     if (value === true) return [`--${name}`];
     return value || value === 0 ? [`--${name}`, String(value)] : [];
   });

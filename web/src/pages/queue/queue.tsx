@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Queues: all that waits, in one list.
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { call } from '../../api';
 import { count, nameOf, plural } from '../../format';
 import { live } from '../../live';
@@ -28,7 +28,7 @@ import {
 import { allRows } from '../bulk/plan';
 import { Message } from '../message/message';
 import { card, COLUMNS, stateName } from './item';
-import { Jobs, queueChanges } from './jobs';
+import { Jobs, queueChanges, withoutLater } from './jobs';
 import { OrderButtons } from './orders';
 import { Retry } from './retry';
 
@@ -63,23 +63,30 @@ function useQueue(question: Question) {
   const [tookSeconds, setTookSeconds] = useState(0);
   const limit = wanted.view === view ? wanted.limit : PAGE_ROWS;
   const seconds = secondsBetweenLoads(live.status.value?.queued ?? 0, tookSeconds);
-  async function load(signal: AbortSignal) {
+  async function load(signal: AbortSignal): Promise<Api.QueuePage> {
     const began = performance.now();
-    const page = await call('GET /v1/queue', { query: { ...question, limit }, signal });
+    const filter = withoutLater(question.filter, selection.allAt);
+    const page = await call('GET /v1/queue', { query: { ...question, filter, limit }, signal });
     setTookSeconds(Math.floor((performance.now() - began) / 1000));
     return page;
   }
   const list = useSearch(view, load, { every: seconds * 1000, on: [limit, queueChanges.value] });
+  const selection = useSelection(JSON.stringify([question.filter, question.state]), list);
+  // Otherwise "all" would go on hiding new mail after the selected mail has left.
+  useEffect(() => {
+    if (selection.all && list.data?.total === 0) selection.clear();
+  }, [list.data]);
   function more() {
     if (list.data?.next) setWanted({ view, limit: Math.min(2 * limit, MOST_ROWS) });
   }
-  return { list, more, answered: list.view === view };
+  return { list, selection, more, answered: list.view === view };
 }
 
 async function exportCsv(question: Question, selection: Selection) {
-  const matches = await allRows((query) =>
-    call('GET /v1/queue', { query: { ...question, ...query, limit: MOST_ROWS } }),
-  );
+  const matches = await allRows((query) => {
+    const filter = withoutLater(question.filter, selection.allAt);
+    return call('GET /v1/queue', { query: { ...question, ...query, filter, limit: MOST_ROWS } });
+  });
   const items = matches.filter(({ id }) => selection.isEmpty || selection.has(id));
   const members = [
     'mts-id',
@@ -139,9 +146,8 @@ function List({ open }: { open?: Api.Id }) {
   const matching = { filter: param('q'), state: keyOf(STATES, param('state')) };
   const { filter, state } = matching;
   const question = { ...matching, sort: param('sort') || 'age' };
-  const { list, more, answered } = useQueue(question);
+  const { list, selection, more, answered } = useQueue(question);
   const fields = useApi('GET /v1/queue/fields').data;
-  const selection = useSelection(JSON.stringify(matching), list);
   const [cursor, setCursor] = useState<Api.Id>();
   const total = (answered && list.data?.total) || 0;
   const queued = live.status.value?.queued;
@@ -197,10 +203,11 @@ function List({ open }: { open?: Api.Id }) {
           subject to this limit.
         </small>
       )}
+      {selection.all && <small>New mail is not listed until you clear the selection.</small>}
       {!open && Boolean(list.data?.total || queued) && (
         <SelectionBar {...{ selection, total }}>
           <OrderButtons
-            target={selection.all ? { ...matching, except } : { ids }}
+            target={selection.all ? { ...matching, except, allAt: selection.allAt } : { ids }}
             count={selection.lock ? 0 : selectedOf(selection, total)}
             filter={state ? `${filter} state:${stateName(state)}`.trim() : filter}
             cursor={selection.lock || !selection.isEmpty ? undefined : cursor}
