@@ -345,6 +345,9 @@ EVENT(QUEUE_REROUTED, 20172, INFO, ADMIN,
       "{mts-id}: from {originator} to {to}: rerouted from {connector} by {user}", "")
 EVENT(QUEUE_REORDERED, 20173, INFO, ADMIN,
       "{mts-id}: from {originator} to {to}: priority in queue {connector} set to {priority} by {user}", "")
+EVENT(ORDER_INTERRUPTED, 20174, INFO, ADMIN,
+      "bulk {action} by {user} was cancelled after {done} of {count} queued items because x400d is stopping",
+      "Repeat the command. The remaining items keep their previous state, so they may be sent.")
 EVENT(CONFIG_REVERTED, 20180, INFO, CONFIG,
       "configuration revision {reverted} rolled back by {user} in revision {revision}", "")
 EVENT(ATTENTION, 20190, INFO, ADMIN,

@@ -571,6 +571,11 @@ struct job *job_new(struct control *c, const struct admin_queue_order *command,
 
 void control_end_jobs(struct control *c)
 {
-    LIST_FOR_SAFE(struct job, job, &c->jobs, link)
+    LIST_FOR_SAFE(struct job, job, &c->jobs, link) {
+        if (job->count && job->state >= JOB_HOLDING && job->state <= JOB_RUNNING)
+            CONTROL_EVENT(c, EVENT_ORDER_INTERRUPTED, EV_STR("user", job->user),
+                          EV_STR("action", job_action_name(job->command.action)),
+                          EV_INT("done", job->done), EV_INT("count", job->count));
         abandon(job, X4_EBUSY, "the MTA is stopping");
+    }
 }

@@ -11,7 +11,7 @@ from harness.mta import HANGS, X400LOAD, wait_for
 from harness.site import Place, site
 from upgrade.clock import Calendar
 
-ORDERS, ORDER_GIVEN = '/v1/queue/orders', 20170
+ORDERS, ORDER_GIVEN, ORDER_INTERRUPTED = '/v1/queue/orders', 20170, 20174
 
 pytestmark = pytest.mark.unrecorded('the API is tested')
 
@@ -131,6 +131,8 @@ def test_a_delayed_deletion_can_be_undone_and_does_not_outlive_the_mta(scene):
     scene.until(scene.api.post(ORDERS, order), 'waiting')
     scene.mta.restart()
     assert scene.items() == before
+    [event] = scene.mta.wait_event(ORDER_INTERRUPTED)
+    assert 'cancelled after 0 of 41 queued items' in event['text']
     scene.until(scene.api.post(ORDERS, order), 'waiting')
     scene.order('priority', ids=[before[1]['id']], priority='urgent')  # These two rewrite rows.
     scene.mta.ctl('rename', 'to-paris', 'to France')
