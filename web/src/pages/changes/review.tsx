@@ -18,6 +18,7 @@ import {
 } from '../../ui';
 import { ChangedNotice } from '../directory/conflict';
 import { same } from '../directory/values';
+import { begin, preview } from '../queue/jobs';
 import { changeOf, sendChange, type Change } from './change';
 import {
   Impact,
@@ -139,10 +140,8 @@ function useReview({ change, question, irreversible, onRefused, onApplied, onClo
     onApplied?.(result);
     tellApplied(told(result), Boolean(irreversible)); // on the page to which onApplied() has led
     if (!ids.length) return;
-    await attempt(async () => {
-      await call('POST /v1/queue/orders', { body: { action: 'reroute', ids, comment } });
-      toast(`Rerouting ${plural(ids.length, 'message')}; see Queues.`);
-    });
+    const action = 'reroute';
+    await attempt(async () => begin({ action, comment }, await preview({ action, ids })));
   }
   return { dry, sent, plan, open, overtaken, apply };
 }
