@@ -113,7 +113,7 @@ static void case_and_composition_do_not_matter(void **state)
                  {"<\"a, b\"@c>", "<\"a, b\"@c> to=<\"a, b\"@c> To:  <\"a, b\"@c>", true},
                  {"<a,b@c>", "to:<x@y>,<a,b@c> -<a,x@c>", true},
                  {"<b@c> <a", "<a b@c>", false},
-                 {"b> <a", "<a b>", true},
+                 {"b@c <a", "<a b@c", true},
                  {"Lunch", "Re: Lunch", false},
                  {"Lunch", "Lunch, dinner", false},
                  {"Мир", "мор", false},

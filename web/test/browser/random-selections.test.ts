@@ -166,7 +166,7 @@ async function act(who: Operator, selected: Selected, model: Model, random: Rand
   return button;
 }
 
-for (const seed of (process.env.SEEDS ?? '2').split(' ').map(Number)) {
+for (const seed of (process.env.SEEDS ?? '152').split(' ').map(Number)) {
   test(`random selections of two administrators agree with a model, seed ${seed}`, async (world) => {
     const { london, ada, alan } = await usedSite(world);
     // A deletion from the queue would otherwise wait 20 seconds for Undo.
