@@ -59,6 +59,9 @@ static bool wake_sequences(const struct mta *mta, struct mta_queue *q)
             continue;
         if (item->no_route == mta->route_changes || item->is_overtaken) /* It has to stay. */
             continue;
+        /* Its own timeouts make the link look down, which must not end each of its trials. */
+        if (item->passing == MTA_PASSING_ON_TRIAL && item->breaks)
+            continue;
         mta_queue_move(item, MTA_PLACE_READY);
         has_woken = true;
     }
