@@ -384,6 +384,44 @@ static bool is_word(const char *word, const char *expected)
     return strcmp(word, expected) == 0;
 }
 
+static bool is_reached_otherwise(const struct case_ *c, const struct recipient *list, int member)
+{
+    for (const struct recipient *r = c->recipient; r < c->recipient + c->letter->entry->to_count;
+         r++) {
+        const struct sim_reach reach = reach_of(c, r->address);
+
+        for (unsigned i = 0; r != list && i < reach.count; i++) {
+            if (last_address_of(c, reach.to[i]) == last_address_of(c, member))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* A member lacks the letter, and the originator's MTA knows it: it has given up that copy itself,
+ * or a report has named the list. */
+static bool has_known_failed_member(const struct case_ *c, const struct recipient *list)
+{
+    const struct sim_reach reach = reach_of(c, list->address);
+
+    for (unsigned i = 1; c->is_end && list->number && i < reach.count; i++) {
+        const struct recipient member = truth_by_address(c, reach.to[i]);
+        bool is_known = is_local(c, list) && is_local(c, &member) && !list->has_remote_list;
+
+        if (member.is_list || member.has_it || !member.was_stopped ||
+            last_address_of(c, member.address) != member.address)
+            continue;
+        ARRIVED_RESULTS(result, c)
+        {
+            if (result->address == member.address && result->first_list == list->address)
+                is_known |= !result->is_delivery;
+        }
+        if (is_known && !is_reached_otherwise(c, list, member.address))
+            return true;
+    }
+    return false;
+}
+
 static bool is_true(const struct case_ *c, const struct recipient *r, const char *word,
                     bool is_handover)
 {
@@ -397,7 +435,7 @@ static bool is_true(const struct case_ *c, const struct recipient *r, const char
     if (is_word(word, "delivered") && is_handover)
         return has_report(c, r, HANDOVER) && !has_report(c, r, FAILURE);
     if (is_word(word, "delivered"))
-        return r->was_accepted;
+        return r->was_accepted && !has_known_failed_member(c, r);
     if (is_word(word, "pending"))
         return !c->is_end && (awaits_members || !has_report(c, r, FINAL_RESULT_BY_NAME));
     if (is_word(word, "sent") && awaits_members)
