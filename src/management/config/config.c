@@ -42,6 +42,9 @@ static void print_removed_attributes(const struct conf_class *class_, struct buf
 {
     const struct conf_upgrade *row = NULL;
 
+    /* With convert-relayed, such a node would turn relayed text into question marks. */
+    if (class_->id == CONF_CONNECTOR)
+        return;
     while ((row = conf_next_upgrade(class_, CONF_REMOVED, row)))
         buf_printf(text, "%s\"%s\":%s", text->len > 1 ? "," : "", row->attribute, row->value);
 }
