@@ -31,7 +31,7 @@ def latest(seconds):
          'Original encoded information types indication')
 @pytest.mark.parametrize('mode', MODES)
 def test_relay_changes_only_the_trace(bed, mode):
-    one, two, _ = bed.start(mode=mode, **{'internal-trace': 'send'})
+    one, two, _ = bed.start(mode=mode, extensions='all', **{'internal-trace': 'send'})
     sent = one.send([two.user('bob')], IA5_TEXT, priority(URGENT), content_type=apdu.P2)
     [], [got], [] = bed.outcome()
     for member in sent.envelope.members:

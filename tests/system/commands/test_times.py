@@ -69,7 +69,8 @@ def test_attributes_store_what_earlier_releases_read(world, tmp_path):
                                (account, 'expires', day)):
             [change] = api.call('PATCH', '/v1/objects' + dn, {name: text}, dry_run=1)['changes']
             assert re.fullmatch(form, change['attributes'][name]['to']), (name, text)
-        [change] = london.ctl('aftn', 'import', '--dry-run', '--at', text, tables)['changes']
+        changes = london.ctl('aftn', 'import', '--dry-run', '--at', text, tables)['changes']
+        [change] = (change for change in changes if change['class'] == 'aftn-tables')
         assert re.fullmatch(stored, change['attributes']['from']['to'])
     [change] = london.ctl('set', london.ctl('status')['server'], 'tracking-retention=2 weeks 24h')['changes']
     assert change['attributes']['tracking-retention']['to'] == 15

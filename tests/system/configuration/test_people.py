@@ -175,7 +175,8 @@ def test_forwarding_to_somebody_who_leaves_too(mta):
 
 def test_an_heir_whose_retention_would_delete_the_mail_is_a_harm(mta):
     mta.ctl('set', 'cay', 'retention=7')
-    for heir, kinds in ('ann', ['reference-lost']), ('cay', ['mailbox-cut']):  # Bob is Ann's deputy.
+    # Bob is the deputy of both.
+    for heir, kinds in ('ann', ['reference-lost']), ('cay', ['mailbox-cut', 'reference-lost']):
         answer = mta.ctl('leave', 'bob', '--give-mail-to', heir, '--dry-run')
         assert [h['kind'] for h in answer.get('harms', []) if h['object'] == HERE.mailbox(heir)] == kinds
 

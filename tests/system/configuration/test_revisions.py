@@ -245,7 +245,8 @@ def test_dry_run_names_messages_that_would_go_elsewhere(here):
     rome = Place('rome')
     to_rome, local = here.place.connector(rome), here.place.mailbox('moved')
     assert [r['to'] for r in foreseen('PUT', to_rome, connector(here.place, rome, **for_bob))] == [to_rome]
-    assert {r['to']: r['count'] for r in foreseen('PUT', local, {'addresses': [eve]})} == {local: 21, None: 1}
+    # The message for both counts as bouncing, because Bob loses his route.
+    assert {r['to']: r['count'] for r in foreseen('PUT', local, {'addresses': [eve]})} == {local: 20, None: 2}
     assert foreseen('PATCH', here.to_berne, {'address-spaces': ['C=CH']}) == []
     assert '22 queued: to paris -> (no route)' in here.mta.run('delete', 'to-paris', '--dry-run')[1]
     assert [item['connector'] for item in here.mta.queue()] == [here.to_paris] * 22

@@ -33,7 +33,7 @@ def london(world):
     mta.partner.server.close()
 
 
-def follow_guide(mta, heading, block=0):
+def follow_guide(mta, heading, block=0, warnings=0):
     """Runs a block of commands. The scanner finds the word VIRUS, and fails on the word CRASH."""
     section = GUIDE.read_text().split(f'## {heading}')[1]
     commands = re.findall(r'^```sh\n(.*?)^```', section, re.S | re.M)[block]
@@ -43,7 +43,8 @@ def follow_guide(mta, heading, block=0):
                           capture_output=True, text=True, timeout=HANGS, check=False,
                           env={**os.environ, 'TMPDIR': str(mta.directory)})
     errors = [line for line in done.stderr.splitlines() if not line.startswith('preview: ')]
-    assert (done.returncode, errors) == (0, []) and 'warning:' not in done.stdout, done.stdout
+    assert (done.returncode, errors) == (0, [])
+    assert done.stdout.count('warning:') == warnings, done.stdout
     return done.stdout
 
 
@@ -117,7 +118,7 @@ def test_recipe_hold_for_a_script(london):
     follow_guide(london, 'Holding', 1)
     wait_for(lambda: [item['state'] for item in london.queue()] == ['held'], 'one message remains')
     assert len(london.messages('bob')) == len(london.partner.take()) == 1
-    follow_guide(london, 'Changing')
+    assert 'does not release any mail' in follow_guide(london, 'Changing', warnings=1)
     assert len(london.queue()) == 1
 
 

@@ -116,7 +116,7 @@ def test_each_file_in_each_form_reaches_a_drop_folder_and_returns(partners, mode
     assert ann.ids() == []
 
 
-def test_data_in_any_field_reaches_a_1984_partner_unchanged_or_with_a_warning(partners):
+def test_data_in_any_field_reaches_a_1984_partner_unchanged(partners):
     def send(**fields):
         """Returns the warnings, and the files that arrive."""
         answer = ann.send(to=[drop.place.user('bob')], report='delivery', **fields)
@@ -143,12 +143,12 @@ def test_data_in_any_field_reaches_a_1984_partner_unchanged_or_with_a_warning(pa
                            (EDIFACT.format('UNOY', 'Müller'), 'utf-8'),
                            (EDIFACT.format('UNOW', 'Müller\x1b'), 'utf-8'),
                            (x12(1).decode() + 'ü', 'utf-8'),
+                           (vda, 'latin-1'),
+                           (XML.format('UTF-8', 'Zürich').replace('?>\n', '?>\r\n'), 'utf-8'),
                            (ascii_vda, 'ascii'),
                            (ascii_vda[:128] + '\n' + ascii_vda[256:], 'ascii'),
                            (ascii_vda[:128] + '\r\n' + ascii_vda[256:], 'ascii')):
         assert send(text=text) == ('', [text.encode(encoding)])
-    for text in vda, XML.format('UTF-8', 'Zürich'):
-        assert 'attach it with send-as' in send(text=text)[0]
     files = file_as(None, pdf) + file_as(None, b'')
     assert send(text='Gruß', attachments=files) == ('', [b'Gru\xfb', pdf, b''])
     assert send(attachments=file_as(None, pdf), ats='GG', extended=True) == ('', [pdf])
@@ -159,7 +159,7 @@ def test_data_in_any_field_reaches_a_1984_partner_unchanged_or_with_a_warning(pa
     for name, form in ('pdf', None), ('edifact', 'text'), ('xml-utf16', 'binary'):
         assert forward(FILES[name][0], form) == ('', [FILES[name][0]])
     for name in 'xml-latin', 'xml-utf8', 'xml-utf16', 'vda':
-        assert 'attach it with send-as' in forward(FILES[name][0], 'text')[0]
+        assert forward(FILES[name][0], 'text') == ('', [FILES[name][0]])
 
 
 @pytest.fixture(name='ann')

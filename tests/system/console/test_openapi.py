@@ -139,7 +139,8 @@ def next_entry(client):
 def send_and_see_report(client, key, address, status, **fields):
     message = {'to': [address], 'report': 'delivery', **fields}
     sent = client.call('sendMessage', idempotencyKey=key, outgoingMessage=message)
-    assert client.call('sendMessage', idempotencyKey=key, outgoingMessage=message) == sent
+    if status == 'delivered':  # The key of a failed message is refused.
+        assert client.call('sendMessage', idempotencyKey=key, outgoingMessage=message) == sent
     with next_entry(client) as report:
         assert report['subject-mts-id'] == sent['sent'][0]['mts-id']
         [result] = report['results']
