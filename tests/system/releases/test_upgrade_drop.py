@@ -81,7 +81,7 @@ def test_a_submission_whose_answer_was_lost_is_not_doubled(upgraded):
     mta, drop_of, _ = upgraded
     before = [entry['mts-id'] for entry in mta.messages('cy')]
     [status] = drop_of('unanswered').once().statuses('quiet')
-    assert status['state'] == 'sent' and status['mts-id'] in before
+    assert status['state'] == 'delivered' and status['mts-id'] in before
     assert len(mta.messages('cy')) == len(before)
 
 
