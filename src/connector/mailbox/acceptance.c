@@ -37,12 +37,13 @@ static void test_conditions(struct mta_lookups *lookups, const struct conf_objec
     struct mta *mta = lookups->mta;
     const char *deputy = conf_str(o, "deputy");
     const unsigned when = deputy ? conf_flags(o, "deputy-when") : 0;
-    const char *const deputies[CONDITIONS] = {[AWAY] = conf_away_deputy(o),
+    const char *away =
+        conf_is_away(o, mta_wall(mta)) ? conf_away_deputy(o) : conf_deputy_outside_absence(o);
+    const char *const deputies[CONDITIONS] = {[AWAY] = away,
                                               [FULL] = when & 1u << FULL ? deputy : NULL,
                                               [DISABLED] = when & 1u << DISABLED ? deputy : NULL};
-    const bool holds[CONDITIONS] = {[AWAY] = deputies[AWAY] && conf_is_away(o, mta_wall(mta)),
-                                    [FULL] = is_full(lookups, o),
-                                    [DISABLED] = !conf_bool(o, "enabled")};
+    const bool holds[CONDITIONS] = {
+        [AWAY] = away != NULL, [FULL] = is_full(lookups, o), [DISABLED] = !conf_bool(o, "enabled")};
 
     for (int c = DISABLED; c >= AWAY && !v->deputy; c--) {
         if (holds[c] && (deputies[c] || v->delivered))

@@ -171,6 +171,8 @@ static bool is_absence_at_stake(const struct impact *h, const struct conf_object
 {
     int64_t until;
 
+    if (conf_str(mailbox, attribute) == conf_deputy_outside_absence(mailbox))
+        return true;
     if (conf_str(mailbox, attribute) != conf_away_deputy(mailbox))
         return false;
     return !conf_time(mailbox, "away-until", true, &until) || until > h->now_ms;

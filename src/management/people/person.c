@@ -17,25 +17,34 @@ void people_free(struct people *people)
     conf_sender_free(&people->lists);
 }
 
-const char *person_away(const struct people *people, const struct conf_object *person)
+/* Returns "now" or "later", or NULL if there is no absence or it is over. */
+static const char *absence_of(const struct people *people, const struct conf_object *person)
 {
     int64_t from;
 
     if (person->class_->id != CONF_MAILBOX || !conf_away_deputy(person))
-        return "no";
+        return NULL;
     if (conf_is_away(person, people->now_ms))
         return "now";
     return conf_time(person, "away-from", false, &from) && from > people->now_ms &&
                    conf_is_away(person, from)
                ? "later"
-               : "no";
+               : NULL;
+}
+
+const char *person_away(const struct people *people, const struct conf_object *person)
+{
+    const char *absence = absence_of(people, person);
+
+    if (absence)
+        return absence;
+    return conf_deputy_outside_absence(person) ? "now" : "no";
 }
 
 const char *person_deputy(const struct people *people, const struct conf_object *person)
 {
-    const bool has_absence = strcmp(person_away(people, person), "no") != 0;
-
-    return has_absence ? conf_away_deputy(person) : x4_json_text(person->json, "deputy");
+    return absence_of(people, person) ? conf_away_deputy(person)
+                                      : x4_json_text(person->json, "deputy");
 }
 
 /* Each member is NULL if there is no such address. */
@@ -142,16 +151,27 @@ static json_t *lists_json(struct people *people, const struct conf_object *perso
     return some_json(&lists);
 }
 
+/* Says when one of a mailbox's forwarding recipients gets its mail. */
+static const char *away_for(const struct people *people, const struct conf_object *mailbox,
+                            const char *item)
+{
+    const char *absence = absence_of(people, mailbox);
+
+    if (item == conf_away_deputy(mailbox))
+        return absence ? absence : "no";
+    if (item == conf_deputy_outside_absence(mailbox))
+        return conf_is_away(mailbox, people->now_ms) ? "later" : "now";
+    return "no";
+}
+
 static bool add_if_deputy(void *some, const struct conf_object *holder,
                           const struct conf_attribute *attribute)
 {
     const struct people *people = ((struct some *)some)->people;
-    const bool is_for_absence = conf_names_deputy(attribute) &&
-                                conf_str(holder, attribute->name) == conf_away_deputy(holder);
 
     if (conf_names_deputy(attribute) && has_room(some))
         add(some, json_pack("{s:s, s:s}", "mailbox", holder->dn, "away",
-                            is_for_absence ? person_away(people, holder) : "no"));
+                            away_for(people, holder, conf_str(holder, attribute->name))));
     return true;
 }
 
@@ -175,19 +195,30 @@ static json_t *references_json(struct people *people, const struct conf_object *
 
 /* ---- the description ------------------------------------------------------------------------- */
 
+static const char *deputy_name(const struct people *people, const struct conf_object *mailbox,
+                               const char *item)
+{
+    const struct conf_object *deputy = conf_party_object(people->directory, mailbox, item);
+
+    return deputy ? conf_dn_leaf(deputy->dn) : item;
+}
+
 static json_t *deputy_json(const struct people *people, const struct conf_object *mailbox)
 {
     const char *item = person_deputy(people, mailbox);
+    const char *permanent = conf_deputy_outside_absence(mailbox);
+    const bool is_permanent = item == permanent;
     json_t *when = item == conf_str(mailbox, "away-deputy")
                        ? json_pack("[s]", "away")
                        : json_deep_copy(conf_value(mailbox, "deputy-when"));
     const struct conf_object *deputy = conf_party_object(people->directory, mailbox, item);
 
-    return json_pack("{s:s, s:s*, s:o, s:s*, s:s*, s:b}", "name",
-                     deputy ? conf_dn_leaf(deputy->dn) : item, "dn", deputy ? deputy->dn : NULL,
-                     "when", when, "away-from", conf_str(mailbox, "away-from"), "away-until",
-                     conf_str(mailbox, "away-until"), "deliver-to-both",
-                     conf_bool(mailbox, "deliver-to-both"));
+    return json_pack("{s:s, s:s*, s:o, s:s*, s:s*, s:b, s:s*}", "name",
+                     deputy_name(people, mailbox, item), "dn", deputy ? deputy->dn : NULL, "when",
+                     when, "away-from", is_permanent ? NULL : conf_str(mailbox, "away-from"),
+                     "away-until", is_permanent ? NULL : conf_str(mailbox, "away-until"),
+                     "deliver-to-both", conf_bool(mailbox, "deliver-to-both"), "otherwise",
+                     permanent && !is_permanent ? deputy_name(people, mailbox, permanent) : NULL);
 }
 
 /* Returns the JSON members that are specific to a list, a contact or a mailbox. */

@@ -65,28 +65,63 @@ def test_deleting_a_rule_reports_held_mail(mta):
     assert mta.ctl('queue', 'list', '--filter', 'rule="Check"')['total'] == 1
 
 
-def test_an_absence_leaves_the_deputy_for_other_occasions(mta):
-    def gets_the_mail():
-        before = {name: len(mta.messages(name)) for name in ('ann', 'bob', 'cy')}
-        mta.send('Kim King', [mta.place.user('ann')])
-        mta.wait_idle()
-        return [name for name, count in before.items() if len(mta.messages(name)) > count]
+def gets_the_mail(mta):
+    before = {name: len(mta.messages(name)) for name in ('ann', 'bob', 'cy')}
+    mta.send('Kim King', [mta.place.user('ann')])
+    mta.wait_idle()
+    return [name for name, count in before.items() if len(mta.messages(name)) > count]
 
+
+def test_an_absence_leaves_the_deputy_for_other_occasions(mta):
     mta.ctl('set', 'ann', 'deputy=bob', 'deputy-when=disabled')
     mta.ctl('set', 'ann', 'away-deputy=cy', 'away-until=2090-01-01')
-    assert gets_the_mail() == ['cy'] and mta.ctl('people', 'ann')['deputy']['name'] == 'cy'
+    assert gets_the_mail(mta) == ['cy'] and mta.ctl('people', 'ann')['deputy']['name'] == 'cy'
     for name, away in ('bob', 'no'), ('cy', 'now'):
         assert mta.ctl('people', name)['deputy-of']['items'][0]['away'] == away
     mta.ctl('set', 'ann', 'deliver-to-both=true')
-    assert gets_the_mail() == ['ann', 'cy']
+    assert gets_the_mail(mta) == ['ann', 'cy']
     [warning] = mta.ctl('set', 'ann', 'away-until=2020-01-01')['harms']
     assert 'the absence ended on 2020-01-01' in warning['text']
-    assert gets_the_mail() == ['ann'] and mta.ctl('people', 'ann')['deputy']['name'] == 'bob'
+    assert gets_the_mail(mta) == ['ann'] and mta.ctl('people', 'ann')['deputy']['name'] == 'bob'
     mta.ctl('set', 'ann', 'enabled=false')
-    assert gets_the_mail() == ['bob']
+    assert gets_the_mail(mta) == ['bob']
     assert 'cannot forward to itself' in mta.run('set', 'ann', 'away-deputy=ann')[2]
     # The away-deputy of the past absence is still set when the next one is meant for the deputy.
     mta.ctl('set', 'ann', 'enabled=true')
-    [warning] = mta.ctl('set', 'ann', 'deputy-when=away', 'away-until=2090-01-01')['harms']
+    mta.ctl('set', 'ann', 'deputy-when=away', 'away-until=2090-01-01')
+    assert gets_the_mail(mta) == ['ann', 'bob']
+    mta.ctl('set', 'ann', 'away-until=2020-01-01')
+    assert gets_the_mail(mta) == ['ann']
+
+
+def test_permanent_forwarding_applies_before_and_after_an_absence(mta):
+    mta.ctl('set', 'ann', 'deputy=bob')
+    mta.ctl('set', 'ann', 'away-deputy=cy', 'away-from=2090-01-01')
+    assert gets_the_mail(mta) == ['bob']
+    assert 'before and after the absence: bob' in mta.run('--brief', 'people', 'ann')[1]
+    assert 'its mail will no longer be forwarded' in ' '.join(harms(mta, 'leave', 'bob'))
+    mta.ctl('set', 'ann', 'away-from=2020-01-01', 'away-until=2090-01-01')
+    assert gets_the_mail(mta) == ['cy']
+    mta.ctl('set', 'ann', 'away-until=2020-02-01')
+    person = mta.ctl('people', 'ann')
+    assert (person['away'], person['deputy']['name']) == ('now', 'bob')
+    assert gets_the_mail(mta) == ['bob'] and 'away-until' not in person['deputy']
+    [warning] = mta.ctl('set', 'ann', 'away-until=2090-01-01')['harms']
     assert 'goes to the away-deputy cy, not to the deputy bob' in warning['text']
-    assert not mta.ctl('set', 'ann', 'away-until=2091-01-01').get('harms')
+    mta.ctl('set', 'ann', 'away-until=2020-02-01')
+    mta.ctl('set', 'ann', 'away-deputy=')
+    assert gets_the_mail(mta) == ['bob']
+
+
+@pytest.mark.parametrize('former', ['deputy', 'away-deputy'])
+def test_a_new_absence_replaces_one_that_is_over(mta, former):
+    mta.ctl('set', 'ann', f'{former}=bob', 'away-from=2020-01-01', 'away-until=2020-02-01')
+    assert gets_the_mail(mta) == ['ann']
+    mta.ctl('set', 'ann', 'away-deputy=cy')
+    assert gets_the_mail(mta) == ['cy']
+    mta.ctl('set', 'ann', 'away-until=2020-03-01')
+    assert gets_the_mail(mta) == ['ann']
+    mta.ctl('set', 'ann', 'away-deputy=')
+    assert gets_the_mail(mta) == ['ann']
+    mta.ctl('set', 'ann', 'away-deputy=cy')
+    assert gets_the_mail(mta) == ['cy']

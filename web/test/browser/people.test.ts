@@ -75,6 +75,13 @@ test('job: name a deputy for a holiday', async (world) => {
   await ada.click('End absence…');
   await ada.click('Apply');
   await ada.sees('Not away. No forwarding recipient is set.');
+
+  await london.ctl('set', 'bob', 'deputy=ann', 'deliver-to-both=true');
+  await london.ctl('set', 'bob', 'away-deputy=cay', 'away-from=2999-02-01');
+  await ada.sees('Before and after the absence, mail goes to ann.');
+  await ada.click('End absence…');
+  await ada.click('Apply');
+  await ada.sees('Away: ann gets a copy');
 });
 
 test('job: delete a leaver, and hand his mail over', async (world) => {

@@ -117,12 +117,26 @@ static bool is_sweeping(const struct admin_change *sync)
     return x4_json_int(sync->sheet, "relinked") || sheet_mass_loss(sync->diff).lost;
 }
 
+static int apply_patch(struct proposal *p)
+{
+    struct admin_change *change = &p->change;
+    const char *dn = p->request->match.dn;
+    json_auto_t *patch =
+        conf_complete_patch(directory_find(change->before, dn), p->json, change->time_ms);
+
+    if (p->json && !patch)
+        return X4_ENOMEM;
+    return directory_patch(change->before, dn, patch, &change->after, &p->errors);
+}
+
 static int make_directory(struct proposal *p)
 {
     struct admin_change *change = &p->change;
     struct conf_document document;
     int result;
 
+    if (p->fn == directory_patch)
+        return apply_patch(p);
     if (p->fn)
         return p->fn(change->before, p->request->match.dn, p->json, &change->after, &p->errors);
     if (p->is_sheet)

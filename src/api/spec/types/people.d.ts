@@ -24,6 +24,8 @@ declare namespace Api {
     'away-from'?: string;
     'away-until'?: string;
     'deliver-to-both': boolean;
+    /** The name or O/R address of the recipient who gets the mail before and after the absence. */
+    otherwise?: string;
   }
 
   interface Naming {

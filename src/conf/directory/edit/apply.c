@@ -193,6 +193,8 @@ static void put_object(struct run *run, const struct conf_spot *spot, json_t *ob
                        class_->name);
         return;
     }
+    if (old && run->mode == DIRECTORY_DRAFT && conf_settle_absence(old, object))
+        run->b.failed = true;
     json = normal_object(run, spot, class_, object, old && !known ? old->json : known);
     if (class_ == conf_class(CONF_CONNECTOR))
         add_local_address(run, spot, object, &json);

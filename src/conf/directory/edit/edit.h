@@ -29,6 +29,10 @@ int directory_put(const struct directory *from, const char *dn, const json_t *ob
                   struct directory **out, struct conf_errors *errors);
 int directory_patch(const struct directory *from, const char *dn, const json_t *changes,
                     struct directory **out, struct conf_errors *errors);
+/* Returns a new reference to the patch for an object, or NULL if out of memory. A patch for a new
+ * absence is extended to remove what a former one has left: dates that have passed, or an
+ * away-deputy that would override a deputy with dates. `old` may be NULL. */
+json_t *conf_complete_patch(const struct conf_object *old, json_t *patch, int64_t now_ms);
 /* Deletes one object without editing any others. Fails if another object refers to it. */
 int directory_delete(const struct directory *from, const char *dn, struct directory **out,
                      struct conf_errors *errors);

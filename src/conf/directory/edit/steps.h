@@ -16,6 +16,10 @@ void conf_spell_out_names(const struct directory *directory, const char *dn,
 int conf_edit_lists(const struct directory *directory, const struct conf_object *object,
                     const json_t *patch, json_t *attributes, struct conf_errors *errors);
 
+/* Completes the new attributes of an object. A removed away-deputy takes its dates with it, and a
+ * new one replaces an absence that was set with deputy. Returns X4_OK or X4_ENOMEM. */
+int conf_settle_absence(const struct conf_object *old, json_t *attributes);
+
 /* Converts the Internet and AFTN addresses among an object's senders and recipients to O/R
  * addresses, using the gateways and tables of `mapping`. If `mapping` is NULL, placeholders are
  * used. Returns a new reference (to the original object if nothing needed conversion), or NULL if

@@ -118,13 +118,21 @@ char *conf_party_key(const struct directory *directory, const struct conf_object
     return conf_oraddr_key(conf_recipient_address(object));
 }
 
-const char *conf_away_deputy(const struct conf_object *mailbox)
+static const char *deputy_when_away(const struct conf_object *mailbox)
 {
     const char *deputy = x4_json_text(mailbox->json, "deputy");
 
-    if (deputy && !(conf_flags(mailbox, "deputy-when") & 1u << CONF_WHEN_AWAY))
-        deputy = NULL;
-    return x4_json_text_or(mailbox->json, "away-deputy", deputy);
+    return deputy && conf_flags(mailbox, "deputy-when") & 1u << CONF_WHEN_AWAY ? deputy : NULL;
+}
+
+const char *conf_away_deputy(const struct conf_object *mailbox)
+{
+    return x4_json_text_or(mailbox->json, "away-deputy", deputy_when_away(mailbox));
+}
+
+const char *conf_deputy_outside_absence(const struct conf_object *mailbox)
+{
+    return x4_json_text(mailbox->json, "away-deputy") ? deputy_when_away(mailbox) : NULL;
 }
 
 const char *conf_any_deputy(const struct conf_object *o)

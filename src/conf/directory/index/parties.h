@@ -73,6 +73,8 @@ int conf_assigned(const struct conf_object *holder, const char *attribute,
 
 /* Returns the recipient who gets the mail during an absence, or NULL. */
 const char *conf_away_deputy(const struct conf_object *mailbox);
+/* Returns the recipient who gets the mail before and after an absence, or NULL. */
+const char *conf_deputy_outside_absence(const struct conf_object *mailbox);
 /* Returns a mailbox's away-deputy or else its deputy. NULL if the object never forwards mail. */
 const char *conf_any_deputy(const struct conf_object *o);
 bool conf_names_deputy(const struct conf_attribute *attribute);

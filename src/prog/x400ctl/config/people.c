@@ -196,6 +196,10 @@ static void say_absence(const json_t *person, struct buf *s)
         buf_text(s, x4_json_flag(deputy, "deliver-to-both")
                         ? " gets a copy, and the mailbox keeps the mail"
                         : " gets the mail instead");
+    if (x4_json_text(deputy, "otherwise")) {
+        buf_text(s, "; before and after the absence: ");
+        put_address(x4_json_text(deputy, "otherwise"), s);
+    }
     say("Deputy", s);
 }
 

@@ -13,19 +13,33 @@ interface Props {
   base: Api.DirectoryObject;
 }
 
+const occasions = (own: Api.Attributes) =>
+  (own['deputy-when'] ?? ['away', 'full', 'disabled']) as string[];
+
+/** The dates limit the deputy only if there is no away-deputy. */
+const forwardsPermanently = (own: Api.Attributes) =>
+  Boolean(own.deputy) &&
+  occasions(own).includes('away') &&
+  Boolean(own['away-deputy'] || !(own['away-from'] || own['away-until']));
+
+/** The absence in the attributes has ended, and the permanent deputy gets the mail again. */
+const isBackToDeputy = ({ person, base }: Props) =>
+  Boolean(ownValues(base)['away-deputy']) &&
+  forwardsPermanently(ownValues(base)) &&
+  !person.deputy?.otherwise;
+
 /**
- * An absence is set with away-deputy, so the deputy for other occasions is untouched. But x400ctl can
- * set an absence with `deputy`, which would then apply for good once the dates are gone.
+ * An absence is set with away-deputy, so the deputy is untouched. But x400ctl can set an absence
+ * with `deputy`, which would then apply for good once the dates are gone.
  */
-function ending(base: Api.DirectoryObject): Api.Attributes {
-  const own = ownValues(base);
-  const absence = ['away-deputy', 'away-from', 'away-until', 'deliver-to-both'];
-  const cleared = Object.fromEntries(absence.map((name) => [name, null]));
-  const when = (own['deputy-when'] ?? ['away', 'full', 'disabled']) as string[];
-  if (!own.deputy || !when.includes('away')) return cleared;
-  const others = when.filter((occasion) => occasion !== 'away');
-  const stays = others.length > 0 && (own['deputy-when'] ?? own['away-deputy']);
-  return stays
+function ending(props: Props): Api.Attributes {
+  const own = ownValues(props.base);
+  const absence = { 'away-deputy': null, 'away-from': null, 'away-until': null };
+  if (props.person.deputy?.otherwise) return absence;
+  const cleared = { ...absence, 'deliver-to-both': null };
+  if (!own.deputy || !occasions(own).includes('away')) return cleared;
+  const others = occasions(own).filter((occasion) => occasion !== 'away');
+  return others.length > 0 && own['deputy-when']
     ? { ...cleared, 'deputy-when': others }
     : { ...cleared, deputy: null, 'deputy-when': null };
 }
@@ -33,20 +47,25 @@ function ending(base: Api.DirectoryObject): Api.Attributes {
 /** A day is picked from a calendar. A time of the day, which the attributes allow too, is text. */
 const inputFor = (saved = '') => (/^(\d{4}-\d\d-\d\d)?$/.test(saved) ? 'date' : 'text');
 
-function AwayDialog({ person, onClose, ...props }: Props & { onClose: () => void }) {
-  const [{ base, isAway }] = useState({ ...props, isAway: person.away !== 'no' });
+function AwayDialog({ onClose, ...props }: Props & { onClose: () => void }) {
+  const [{ person, base }] = useState(props);
+  const isOver = isBackToDeputy({ person, base });
+  const isAway = person.away !== 'no' && !isOver;
   const own = ownValues(base) as Record<string, string | undefined>;
   const period = isAway ? own : {};
-  const shown = own['away-deputy'] ?? own.deputy ?? '';
+  const shown = (isOver ? own.deputy : (own['away-deputy'] ?? own.deputy)) ?? '';
   const [deputy, setDeputy] = useState(shown);
   const [from, setFrom] = useState(period['away-from'] ?? '');
   const [until, setUntil] = useState(period['away-until'] ?? '');
   const [both, setBoth] = useState(Boolean(own['deliver-to-both']));
+  // Permanent forwarding shares deliver-to-both, so an absence must not change it.
+  const mayChangeCopy = !forwardsPermanently(ownValues(base)) || deputy.trim() === own.deputy;
+  const changesCopy = mayChangeCopy && both !== Boolean(own['deliver-to-both']);
   const values: Api.Attributes = {
     ...((!isAway || deputy.trim() !== shown) && { 'away-deputy': deputy.trim() }),
     'away-from': from || null,
     'away-until': until || null,
-    ...(both !== Boolean(own['deliver-to-both']) && { 'deliver-to-both': both || null }),
+    ...(changesCopy && { 'deliver-to-both': both || null }),
   };
   return (
     <ChangeDialog
@@ -82,11 +101,13 @@ function AwayDialog({ person, onClose, ...props }: Props & { onClose: () => void
               onChange={setUntil}
             />
           </div>
-          <Checkbox
-            label="Keep a copy of forwarded mail in this mailbox"
-            value={both}
-            onChange={setBoth}
-          />
+          {mayChangeCopy && (
+            <Checkbox
+              label="Keep a copy of forwarded mail in this mailbox"
+              value={both}
+              onChange={setBoth}
+            />
+          )}
         </>
       )}
     </ChangeDialog>
@@ -111,14 +132,17 @@ function Sentence({ person }: { person: Api.Person }) {
       {deputy['deliver-to-both']
         ? 'gets a copy, and the mailbox keeps the mail.'
         : 'gets the mail instead.'}
+      {deputy.otherwise && (
+        <Text>{` Before and after the absence, mail goes to ${partyOf(deputy.otherwise)}.`}</Text>
+      )}
     </p>
   );
 }
 
-function EndDialog({ person, onClose, ...props }: Props & { onClose: () => void }) {
-  const [base] = useState(props.base);
+function EndDialog({ onClose, ...props }: Props & { onClose: () => void }) {
+  const [{ person, base }] = useState(props);
   const title = `End absence for “${person.name}”`;
-  return <ReviewEdit {...{ title, base, onClose }} values={ending(base)} />;
+  return <ReviewEdit {...{ title, base, onClose }} values={ending({ person, base })} />;
 }
 
 export function Away({ person, base }: Props) {
