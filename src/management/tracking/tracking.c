@@ -52,7 +52,7 @@ static const struct filter_field fields[] = {
     [OUTCOME] = {"outcome", FILTER_WORD,
                  MTS_STATE_NAMES "|held|expanded|refused|returned|deleted|cancelled|dead-letter|"
                                  "redirected|report-overdue",
-                 "outcome for any recipient, or for those that to: names",
+                 "outcome for any recipient as sent, or for those that to: names",
                  .synonyms = shown_outcomes},
     [CONNECTOR] = {"connector", FILTER_TEXT, NULL,
                    "connector over which it was received or relayed"},
@@ -79,26 +79,37 @@ static bool test_recipients(struct search *s, const json_t *json, const struct f
     return false;
 }
 
+static bool names_recipients(const struct filter *filter)
+{
+    for (const struct filter_term *t = filter->terms; t; t = t->next) {
+        if (t->field == TO && !t->negated)
+            return true;
+    }
+    return false;
+}
+
 /* With "to:bob outcome:not-delivered", the user asks about Bob's copy and not about the others. */
 static bool is_asked_about(struct search *s, const json_t *recipient)
 {
-    bool names_recipients = false;
-
     for (const struct filter_term *t = s->filter->terms; t; t = t->next) {
         if (t->field != TO || t->negated)
             continue;
         if (search_address_matches(s, t, x4_json_text(recipient, "address")))
             return true;
-        names_recipients = true;
     }
-    return !names_recipients;
+    return !names_recipients(s->filter);
 }
 
+/* The outcome of a list already sums up its members. A failed member must not make the message
+ * match "not-delivered", because it would be resent to those who have it. */
 static bool test_outcomes(struct search *s, const json_t *message, const struct filter_term *term)
 {
+    const bool includes_added = names_recipients(s->filter);
+
     JSON_FOR(r, json_object_get(message, "recipients")) {
+        const bool outcome_counts = includes_added || !x4_json_flag(r, "added");
         const bool has_outcome =
-            search_text_matches(term, x4_json_text(r, "outcome")) ||
+            (outcome_counts && search_text_matches(term, x4_json_text(r, "outcome"))) ||
             search_text_matches(term, x4_json_text(r, "step")) ||
             (x4_json_int(r, "overdue-ms") && search_text_matches(term, "report-overdue"));
 

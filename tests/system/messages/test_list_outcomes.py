@@ -114,7 +114,10 @@ def test_all_programs_summarise_lists_alike(world):
         site.check(sent, 1)
         for word in 'delivered', 'member-failed', 'not-delivered':
             found = site.mta.ctl('track', '--filter', f'from:ann outcome:{word}')['messages']
-            assert [m['outcome'] for m in found].count(word) == [end for _, end in CASES.values()].count(word)
+            assert [m['outcome'] for m in found] == [end for _, end in CASES.values() if end == word]
+        for text in 'to:gone3 outcome:not-delivered', 'when:bounced':
+            found = site.mta.ctl('track', '--filter', f'from:ann {text}')['messages']
+            assert {m['outcome'] for m in found} == {'member-failed', 'not-delivered'}, text
 
 
 def test_x400drop_follows_the_queue_without_reports(world):

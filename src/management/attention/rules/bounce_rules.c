@@ -13,7 +13,7 @@ static void describe(const struct subject *s, struct finding *f, const struct mt
     f->text = TEXT("%s", flow->flow.why);
     f->urgent = false;
     f->flow = flow;
-    offer(f, "track", "outcome:not-delivered");
+    offer(f, "track", "when:bounced");
     offer(f, "dismiss", NULL);
 }
 

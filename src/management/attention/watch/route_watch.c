@@ -305,7 +305,7 @@ bool has_no_route(const struct subject *s, struct finding *f)
         TEXT("At least %zu messages had no route. Check the connectors' address-spaces, or dismiss "
              "this alert if the address is wrong. Last recipient: %s",
              f->count, x4_json_text_or(note, "address", ""));
-    offer(f, "track", "outcome:not-delivered");
+    offer(f, "track", "when:bounced");
     offer(f, "dismiss", NULL);
     return true;
 }
