@@ -77,7 +77,8 @@ int entry_change_commit(const struct lookup *q, task_result_fn *done, void *ctx)
     /* x400drop deletes every entry that it has collected, which would fill the event store. */
     if (q->change == LOOKUP_DELETE && !(admin_reply_rights(q->reply) & API_DROP))
         CONTROL_EVENT(q->c, EVENT_ENTRY_DELETED, EV_STR("user", admin_reply_user(q->reply)),
-                      EV_INT("entry", q->id), EV_STR("mailbox", q->dn));
+                      EV_INT("entry", q->id), EV_STR("mailbox", q->dn),
+                      EV_BOOL("collected", q->is_collected));
     put_change(q, txn);
     store_commit(&txn, changed, ch);
     return X4_OK;

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/index/aftn.h"
+#include "conf/directory/index/drop_mailbox.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/mailbox/entry_change.h"
@@ -130,8 +131,12 @@ static void change_entry(struct lookup *q)
 
 void control_mailbox_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    const bool is_collected =
+        admin_query_flag(query, "collected") && conf_is_drop_mailbox(query->object);
+
     control_look_up(&(struct lookup){ctx, reply, change_entry, query->id, query->object->dn,
-                                     .change = LOOKUP_DELETE, .with_receipt = true});
+                                     .change = LOOKUP_DELETE, .with_receipt = true,
+                                     .is_collected = is_collected});
 }
 
 void control_mark_read(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -26,6 +26,7 @@ struct lookup {
     /* Also read the state of the entry's receipt. For a deletion, only the receipt's stored note is
      * read. */
     bool with_receipt;
+    bool is_collected; /* The deletion is by x400drop, which has saved the entry. */
 
     /* The results of the lookup, valid during run(). */
     struct store_delivery entry;
@@ -37,7 +38,7 @@ struct lookup {
     struct mta_receipt_facts receipt;
 };
 
-/* The caller fills the members up to with_receipt. */
+/* The caller fills the members up to is_collected. */
 void control_look_up(const struct lookup *lookup);
 /* Returns a human-readable name for the location of the item or entry. */
 const char *lookup_place(const struct lookup *lookup);

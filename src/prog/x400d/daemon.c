@@ -266,6 +266,7 @@ static void say_stopped(struct daemon *d)
         LOG_EVENT(
             d->log, wall(d), EVENT_STOPPED,
             EV_STR("mta-name", conf_str(mta_server(d->mta), "mta-name")),
+            EV_STR("version", X400D_VERSION),
             EV_STR("detail", d->hurried ? "immediate shutdown after a second signal" : "in order"));
     if (d->control)
         control_set_admin(d->control, NULL);

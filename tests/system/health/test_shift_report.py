@@ -6,6 +6,7 @@ import datetime
 import pytest
 
 from harness.api import Api
+from harness.drop import Drop
 from harness.mta import wait_for
 from harness.site import Place, site
 from upgrade.clock import Calendar
@@ -14,6 +15,7 @@ pytestmark = pytest.mark.unrecorded
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
 ALERT_RAISED, ALERT_ENDED, CANNOT_CONNECT, BOUNCED_BY_OPERATOR = 20190, 20191, 289, 20043
+STARTED, ENTRY_DELETED = 9298, 20207
 
 
 class Office:
@@ -112,6 +114,26 @@ def test_the_figures_are_those_of_the_mail(office):
     assert office.figures(**{'from': start})['not-delivered'] == 12
 
 
+def test_collected_mail_is_no_operator_action_and_a_restart_no_upgrade(world):
+    here = Place('london')
+    mta = world.mta(here, site(here, [])).start()
+    mta.restart()
+    drop = Drop(mta, 'ann', {'bob': here.user('bob')})
+    for _ in range(2):
+        mta.send('bob', [here.user('ann')])
+    mta.wait_idle()
+    deleted, _ = (entry['id'] for entry in mta.messages('ann'))
+    mta.ctl('mailbox', 'delete', 'ann', deleted)
+    drop.once()
+    api = Api(mta)
+    wait_for(lambda: len(api.get('/v1/events/search', filter=f'number:{ENTRY_DELETED}')['items']) == 2,
+             'both deletions are stored')
+    report = api.get('/v1/shift-report')
+    [actions] = [part['lines'] for part in report['parts'] if part['name'] == 'actions']
+    [line] = [line for line in actions if 'delet' in line['text']]
+    assert str(deleted) in line['text'] and not line['note'] and 'caveat' not in report
+
+
 def test_an_alert_is_in_every_period_in_which_it_was_open(office):
     before = office.next_minute()
     office.next_minute()
@@ -143,6 +165,7 @@ def test_an_alert_that_a_crash_has_ended(office):
     office.paris.start()
     office.mta.start()
     office.paris.wait_messages('bob', 1)
+    office.wait_stored(STARTED, 2)
     assert office.outages(**period) == ['until the restart']
 
 

@@ -26,7 +26,8 @@ CALL(GET, "/v1/mailboxes{dn}/{id}", CONTENTS, NONE, JSON, mailbox_entry, HERE(ST
 CALL(GET, "/v1/mailboxes{dn}/{id}/content", CONTENTS, NONE, OCTETS, mailbox_content, HERE(STORE),
      "Get the raw content of a mailbox entry; supports Range requests", OF_CLASS("mailbox"))
 CALL(DELETE, "/v1/mailboxes{dn}/{id}", MAILBOX, NONE, JSON, mailbox_delete, HERE(STORE),
-     "Delete an entry", OF_CLASS("mailbox"))
+     "Delete an entry", OF_CLASS("mailbox"),
+     PARAMS({"collected", "boolean", "x400drop has saved the entry, so no operator is deleting it"}))
 CALL(POST, "/v1/mailboxes{dn}/{id}/read", MAILBOX, NONE, JSON, mark_read, HERE(STORE),
      "Mark an entry as read", OF_CLASS("mailbox"))
 CALL(POST, "/v1/mailboxes{dn}/{id}/unread", MAILBOX, NONE, JSON, mark_unread, HERE(STORE),

@@ -13,6 +13,7 @@ struct shift {
     const struct directory *directory;
     json_t *lines[SHIFT_PARTS]; /* arrays of the API type ShiftLine */
     bool is_cut[SHIFT_PARTS];   /* The part has more lines than it can hold. */
+    bool precedes_upgrade;      /* Release 0.8 has run since the period began. */
 
     /* shift_alerts.c */
     json_t *occurrences; /* by alert id: the earliest occurrence that has been found so far */

@@ -169,6 +169,11 @@ static void add_start(struct shift *s, const json_t *event, int64_t logged_ms)
 
 static void add_restart(struct shift *s, const json_t *event, int64_t time_ms)
 {
+    /* Release 0.8 logged its version at a start, but not at a stop. */
+    const char *version = x4_json_text(json_object_get(event, "fields"), "version");
+
+    if (time_ms >= s->from_ms && (!version || strverscmp(version, "0.9") < 0))
+        s->precedes_upgrade = true;
     json_object_set_new(s->restarts, x4_json_text_or(event, "node", ""), json_integer(time_ms));
     if (time_ms >= s->from_ms && time_ms < s->to_ms)
         shift_add_line(s, SHIFT_ALERTS,

@@ -127,7 +127,7 @@ static void add_action(struct shift *s, const struct store_event *stored)
     const bool is_about_message =
         x4_json_text(fields, "mts-id") || json_object_get(fields, "entry");
 
-    if (!x4_json_text(fields, "user"))
+    if (!x4_json_text(fields, "user") || x4_json_flag(fields, "collected"))
         return;
     if (alert || events) {
         json_array_append_new(alert ? s->alert_actions : s->event_actions,

@@ -123,14 +123,18 @@ static json_t *figures_json(const int64_t *total)
     return list;
 }
 
-/* Returns NULL if the event log covers the whole period. */
+/* Returns NULL if the report is complete. */
 static json_t *caveat_json(const struct report *r)
 {
     struct mta *mta = control_mta(r->task.c);
     const long long days = conf_int(mta_server(mta), "event-retention");
+    const char *uncounted = "\"Bounced at partners\" and \"Not delivered\" lack the bounces at "
+                            "partners from before the upgrade to 0.9.";
 
     if (r->shift.from_ms >= mta_wall(mta) - days * DAY_MS)
-        return NULL;
+        return r->shift.precedes_upgrade ? json_string(uncounted) : NULL;
+    if (r->shift.precedes_upgrade)
+        return json_sprintf("Events are kept for %lld days. %s", days, uncounted);
     return json_sprintf("Events are kept for %lld days, so only the figures are complete.", days);
 }
 
@@ -154,9 +158,10 @@ static bool print_csv(void *ctx, struct buf *out)
 
     buf_printf(out,
                "\xef\xbb\xbfpart,time,subject,text,note,mts-id\r\n"
-               "Period,%s,From,,,\r\nPeriod,%s,To,%s,,\r\n",
-               utc_text(r->shift.from_ms).text, utc_text(r->shift.to_ms).text,
-               json_object_get(report, "caveat") ? "Older events have expired" : "");
+               "Period,%s,From,,,\r\nPeriod,%s,To,",
+               utc_text(r->shift.from_ms).text, utc_text(r->shift.to_ms).text);
+    sheet_write_cell(slice_str(x4_json_text_or(report, "caveat", "")), out);
+    buf_text(out, ",,\r\n");
     JSON_FOR(figure, json_object_get(report, "figures"))
         buf_printf(out, "Traffic,,%s,%lld,,\r\n", x4_json_text_or(figure, "title", ""),
                    x4_json_int(figure, "value"));

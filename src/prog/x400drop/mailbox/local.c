@@ -369,7 +369,7 @@ static void remove_entries(struct client *client, struct fetch *all, size_t coun
                             call_mailbox(client, "POST", entry_path(f, "/read"), NULL));
         if (!f->error)
             fetch_set_error(client->context, f,
-                            call_mailbox(client, "DELETE", entry_path(f, ""), NULL));
+                            call_mailbox(client, "DELETE", entry_path(f, "?collected=true"), NULL));
     }
 }
 
