@@ -135,6 +135,8 @@ def test_a_failed_member_is_named_and_the_file_does_not_come_back(mta, report):
     [member] = json.loads(warning.read_text())['not-delivered-to']
     assert 'S=nobody' in member and warning.name.endswith('.notice.json') and len(mta.messages('bob')) == 1
     assert 'all/failed' in problems(mta)['folders']
+    [row] = drop.find('--state', 'failed')
+    assert row['submitted'] == json.loads(warning.read_text())['times']['sent']
     warning.unlink()
     drop.once()
     assert not problems(mta)

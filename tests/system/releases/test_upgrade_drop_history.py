@@ -5,6 +5,7 @@ import shutil
 
 import pytest
 
+from harness.api import Api
 from harness.backup import holding
 from harness.drop import edifact
 from upgrade import drop_history, recording, results
@@ -121,12 +122,26 @@ def test_an_expired_file_is_sent_when_it_is_moved_back(drop):
 
 
 @with_files_for_carl
-def test_a_saved_bounce_raises_an_alert_until_it_is_deleted(upgraded):
-    def has_alert():
-        drop.once()
-        return any('carl/bounces' in text for text in holding(mta, 'folders'))
+def test_saved_bounces_and_warnings_become_notices_in_failed(upgraded):
+    def contents(pattern):
+        return sorted(path.read_bytes() for path in drop.folders.glob(pattern))
 
     mta, drop, _ = upgraded
-    assert has_alert()
-    shutil.rmtree(drop.folders / 'carl/bounces')
-    assert not has_alert()
+    (drop.folders / 'carl/warnings').mkdir(exist_ok=True)
+    (drop.folders / 'carl/warnings/order.1.json').write_text('{"state": "member-failed", "file": "order"}')
+    saved = contents('carl/bounces/*') + contents('carl/warnings/*')
+    drop.once()
+    assert len(saved) > 1 and contents('carl/failed/*.notice*') == sorted(saved)
+    assert not (drop.folders / 'carl/bounces').exists() and not (drop.folders / 'carl/warnings').exists()
+    listed = [row['location'] for row in drop.find('--state', 'failed', '--partner', 'carl')]
+    assert sum('.notice' in location for location in listed) == len(saved)
+    assert 'carl/failed/order.1.notice.json' in listed
+    assert any('carl/failed' in text for text in holding(mta, 'folders'))
+
+
+@with_files_for_carl
+def test_a_shift_report_from_before_the_upgrade_says_that_bounces_are_missing(upgraded):
+    mta, _, _ = upgraded
+    api = Api(mta)
+    stopped_ms = api.get('/v1/events/search', filter='number:9299')['items'][0]['time-ms']
+    assert 'Bounced at partners' in api.get('/v1/shift-report', **{'from': stopped_ms - 60000})['caveat']

@@ -15,8 +15,8 @@ enum {
     COUNTED_PER_MS = 10, /* limits the time that is spent on recounting a large folder */
 };
 
-/* These folders of a partner are created on demand, and any file in them needs a review. Release
- * 0.8 may have left files in the first two. */
+/* These folders of a partner are created on demand, and any file in them needs a review. The first
+ * two have only those notices of release 0.8 that folders_open() could not move. */
 static const char *const review_folders[] = {"warnings",    "bounces",      PREVIOUSLY_FETCHED,
                                              "restored-in", "restored-out", NULL};
 
@@ -61,6 +61,8 @@ static void describe_folder(struct drop *d, enum fault_cause check, struct path 
     else if (name_ends_in(folder.text, "/" PREVIOUSLY_FETCHED))
         remark = ", which another client may have processed already: delete them, or move them to "
                  "the 'in' folder";
+    else if (name_ends_in(folder.text, "/warnings") || name_ends_in(folder.text, "/bounces"))
+        remark = ", which describe failures: read them, and then delete them";
     drop_fail(d, X4_EEXIST, "there are files in %s%s", folder.text, remark);
 }
 

@@ -351,6 +351,7 @@ static int add_notice(struct drop *d, struct search *s, int folder, const char *
 {
     const struct path location = path_of("%s/%s", s->place.text, name);
     json_auto_t *notice = NULL;
+    const json_t *times;
     struct utc_text time;
     struct stat about;
 
@@ -359,14 +360,18 @@ static int add_notice(struct drop *d, struct search *s, int folder, const char *
     if (name_ends_in(name, JSON_NOTICE))
         file_load_json(d->context, location, &notice);
     time = utc_text(file_changed_ms(&about));
+    times = json_object_get(notice, "times");
     return add_matches(
         d, s, notice,
-        (struct match){{[COLUMN_DIRECTION] = "out",
-                        [COLUMN_PARTNER] = s->partner,
-                        [COLUMN_STATE] = x4_json_text_or(notice, "state", STATE_IN_FAILED),
-                        [COLUMN_FILE] = x4_json_text_or(notice, "file", name),
-                        [COLUMN_LOCATION] = location.text},
-                       time.text});
+        (struct match){
+            {[COLUMN_DIRECTION] = "out",
+             [COLUMN_PARTNER] = s->partner,
+             [COLUMN_STATE] = x4_json_text_or(notice, "state", STATE_IN_FAILED),
+             [COLUMN_FILE] = x4_json_text_or(notice, "file", name),
+             [COLUMN_SUBMITTED] = x4_json_text_or(times, "sent", text_of(times, "taken")),
+             [COLUMN_DELIVERED] = text_of(times, "delivered"),
+             [COLUMN_LOCATION] = location.text},
+            time.text});
 }
 
 /* Scans a file that has no record: it is in "out", or was moved from there to "failed". A file with
