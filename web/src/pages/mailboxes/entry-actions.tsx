@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Marking and deleting entries.
 import type { ComponentChildren } from 'preact';
+import { personOf } from '../../address';
 import { call } from '../../api';
 import { nameOf, type Query } from '../../format';
 import type { SelectedProps } from '../bulk/bar';
@@ -40,9 +41,10 @@ export async function loadEntries(dn: Api.Dn, query: Query, signal?: AbortSignal
 }
 
 /** Filters match parts of names and subjects, so the preview shows what has matched. */
-function describe({ kind, originator = 'an unknown sender', subject }: Located) {
+function describe({ kind, originator, subject }: Located) {
   if (kind === 'report') return 'from an MTA: delivery or non-delivery report';
-  return subject ? `from ${originator}: ${subject}` : `from ${originator}`;
+  const sender = originator ? personOf(originator) : 'an unknown sender';
+  return subject ? `from ${sender}: ${subject}` : `from ${sender}`;
 }
 
 export const planEntries = (rows: Located[]) =>
