@@ -101,13 +101,15 @@ static bool is_asked_about(struct search *s, const json_t *recipient)
 }
 
 /* The outcome of a list already sums up its members. A failed member must not make the message
- * match "not-delivered", because it would be resent to those who have it. */
+ * match "not-delivered", because it would be resent to those who have it. But "pending" finds
+ * every message with a queued copy. */
 static bool test_outcomes(struct search *s, const json_t *message, const struct filter_term *term)
 {
     const bool includes_added = names_recipients(s->filter);
 
     JSON_FOR(r, json_object_get(message, "recipients")) {
-        const bool outcome_counts = includes_added || !x4_json_flag(r, "added");
+        const bool outcome_counts =
+            includes_added || !x4_json_flag(r, "added") || x4_json_text_is(r, "outcome", "pending");
         const bool has_outcome =
             (outcome_counts && search_text_matches(term, x4_json_text(r, "outcome"))) ||
             search_text_matches(term, x4_json_text(r, "step")) ||

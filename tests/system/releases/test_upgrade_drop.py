@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400drop goes on in the folders of an earlier release, and loses and doubles no file. tests/upgrade/drop.py
 says what is in them."""
+import re
 import shutil
 
 import pytest
@@ -21,10 +22,16 @@ def upgraded(world, request):
         yield made
 
 
+def after_upgrade(name):
+    """The folder "warnings" is merged into "failed"."""
+    return re.sub(r'/warnings/(.*)\.json$', r'/failed/\1.notice.json', name)
+
+
 def test_what_waited_goes_in_its_order_and_all_else_stays(upgraded):
     mta, drop_of, was = upgraded
     drop = drop_of('edi')
-    settled = {name: octets for name, octets in visible(drop).items() if '/waiting.' not in name}
+    settled = {after_upgrade(name): octets for name, octets in visible(drop).items()
+               if '/waiting.' not in name}
     before = {user: len(mta.messages(user)) for user in ('ann', 'bob', 'cy')}
     queued = len(mta.queue())
     expected = sorted([['behind', 'delivered'], *([name, state.replace('waiting', 'delivered')]
