@@ -280,13 +280,16 @@ static bool may_use_x410(const struct sim_plan *plan, const struct sim_entry *li
  * modes, and an answer over 1984 P1 would leave the mail waiting for an operator. */
 static const char *extensions_of(const struct sim_plan *plan, const struct sim_entry *e)
 {
+    enum { AUTO_IN_ALL_MODES = 2 }; /* only for saved plans, in which no mail has to wait */
+    const int64_t wish = sim_get(sim_site_world(plan), "extensions");
+
     if (e->kind == sim_kind_find("robot") && sim_get(e, "told"))
         return sim_get(e, "told") == SIM_TOLD_AT_FIRST ? "explicit" : AUTO_FOR_NOW;
     if (e->kind == sim_kind_find("robot") && sim_get(e, "pp"))
         return "auto";
-    if (e->kind == sim_kind_find("link") && may_use_x410(plan, e))
+    if (e->kind == sim_kind_find("link") && may_use_x410(plan, e) && wish != AUTO_IN_ALL_MODES)
         return "all";
-    return sim_get(sim_site_world(plan), "extensions") ? "auto" : "all";
+    return wish ? "auto" : "all";
 }
 
 void sim_site_tell_of_pp(char *text)

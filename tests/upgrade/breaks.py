@@ -17,6 +17,7 @@ BREAKS = {
     'Connectors convert and order mail differently': [
         *((part, 'convert-relayed') for part in ('classes', STORED)),
         *((part, 'guessed|without-extensions|tried-again-ms') for part in ('api', STORED)),
+        ('api', r'learned\.extensions: critical is gone'),
         # The recorded store has no other alert about a connector.
         ('json', r'guessed|without-extensions|connector list: \[\]\.attention'),
         *((part, 'perhaps-discarded') for part in ('metrics', 'database'))],
@@ -46,6 +47,7 @@ BREAKS = {
     'Some commands refuse more, or answer differently': [
         *((part, r'\.affected\.warnings array is gone') for part in ('json-of-a-site', 'aftn')),
         ('api', r'^POST /v1/affected'),
+        ('api', r'^POST /v1/observations .*\.(look|stuck) is gone'),
         ('commands', '^/commands/remains .* is gone'),
         ('console', 'application/json; charset=utf-8 instead of')],
     'Copies of a site do not start by themselves': [],

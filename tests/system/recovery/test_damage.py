@@ -414,5 +414,8 @@ def test_inquiry_changes_nothing(world, tmp_path):
         with pytest.raises(BlockingIOError):
             peer.accept()
     again.start()  # now all of that happens, but for the retention
-    assert again.wait_reports('ann', 1) and again.wait_messages('bob', 2)
+    assert again.wait_messages('bob', 2)
     assert len(again.ctl('archive', 'list', '--filter', 'until:-30d')) == 5
+    again.stop()
+    # The restore has put the expired message in doubt, so only the original store bounces it at once.
+    assert mta.start().wait_reports('ann', 1)
