@@ -3,7 +3,7 @@ api_types = files(
   'types/common.d.ts', 'types/connectors.d.ts', 'types/directory.d.ts', 'types/events.d.ts',
   'types/gateways.d.ts', 'types/headers.d.ts', 'types/impact.d.ts', 'types/mail.d.ts', 'types/people.d.ts',
   'types/position.d.ts', 'types/queue.d.ts', 'types/routing.d.ts', 'types/statistics.d.ts',
-  'types/restore.d.ts',
+  'types/restore.d.ts', 'types/submission.d.ts',
   'types/status.d.ts', 'types/traces.d.ts', 'types/applications.d.ts', 'types/tokens.d.ts',
   'types/delivery_status.d.ts')
 api_schemas = custom_target('api_schemas', input: api_types, output: 'schemas.c', capture: true,

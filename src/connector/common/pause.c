@@ -29,7 +29,8 @@ struct pause_move {
 
 const struct pause_period *connector_current_pause(const struct connector *c)
 {
-    for (const struct pause_period *p = c->pause.periods; p < c->pause.periods + c->pause.count; p++) {
+    for (const struct pause_period *p = c->pause.periods; p < c->pause.periods + c->pause.count;
+         p++) {
         const int64_t now = connectors_wall(c->all);
 
         if (now >= p->from_ms && now < p->until_ms)

@@ -201,7 +201,7 @@ static bool read_entries(struct batch *b, json_t *entries, const struct lookup *
 
 void control_entry_orders(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    static const int changes[] = {LOOKUP_MARK_READ, LOOKUP_MARK_UNREAD, LOOKUP_DELETE};
+    static const unsigned changes[] = {LOOKUP_MARK_READ, LOOKUP_MARK_UNREAD, LOOKUP_DELETE};
     const int action =
         words_index("read|unread|delete", x4_json_text_or(query->body, "action", ""));
     json_t *entries = json_object_get(query->body, "entries");

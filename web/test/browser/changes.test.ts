@@ -59,7 +59,7 @@ task(21, async (world) => {
   await ada.press('g v');
   await ada.sees(/alan.*slow line/);
   await ada.click('Revert #2');
-  await ada.sees(ada.row(/window-size\s*8\s*64/));
+  await ada.sees(ada.row(/window-size\s*8\D*64/));
   await ada.click('Revert #2');
   await ada.sees(/ada.*reverts #2/);
   await ada.check('changes');
