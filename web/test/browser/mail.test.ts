@@ -340,7 +340,7 @@ test('a security label stands above its message, and a reply repeats it', async 
   await otto.sees('[TOP SECRET]');
   const rows = (await download(otto, 'Export CSV')).octets.toString().trim().split(/\r?\n/);
   assert.deepEqual(
-    rows.map((row) => /([\w ;-]+)"?,[^,]*$/.exec(row)?.[1]),
+    rows.map((row) => /([\w ;-]+)"?,[^,]*,[^,]*$/.exec(row)?.[1]),
     ['security-label', 'TOP SECRET; SECRET', 'SECRET; RESTRICTED'],
   );
 });
