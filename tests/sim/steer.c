@@ -5,6 +5,7 @@
 #include "cause.h"
 #include "management/queue/queue.h"
 #include "mta/config/identifiers.h"
+#include "mta/convert/extension_encoding.h"
 #include "mta/work/work.h"
 #include "mts/copy_identifier.h"
 #include "operate.h"
@@ -105,7 +106,9 @@ static void read_report(struct sim_world *w, const struct mts_report_content *c,
 static void read_envelope(struct sim_world *w, const struct mts_envelope *env,
                           const struct mta_recipients *dealt, struct subject *s)
 {
-    if (mts_is_copy_identifier(env->identifier.local)) /* The loss of a copy excuses nothing. */
+    /* The loss of a copy, or of a test of the peer's encoding, excuses nothing. */
+    if (mts_is_copy_identifier(env->identifier.local) ||
+        slice_find(env->identifier.local, SLICE_LIT(MTA_ENCODING_TEST_SUFFIX)))
         return;
     s->letter = letter_of(w, env->content_identifier);
     for (size_t i = 0; i < dealt->count; i++)
