@@ -163,8 +163,10 @@ static void change_batch(void *ctx)
     for (size_t i = 0; i < b->count && !b->error; i++) {
         struct lookup *q = &b->lookups[i];
         const char *obstacle = obstacle_of(q);
-        const char *outcome = obstacle ? "failed" : q->entry.id ? "done" : "already-done";
+        const char *outcome = q->entry.id ? "done" : "already-done";
 
+        if (obstacle)
+            outcome = "failed";
         if (json_array_append_new(outcomes, json_pack("{s:o, s:s, s:s*}", "id", control_id(q->id),
                                                       "outcome", outcome, "error", obstacle)))
             b->error = X4_ENOMEM;

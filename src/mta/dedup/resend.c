@@ -130,13 +130,20 @@ void mta_resend_keep_arrival(struct mta_work *w)
                  json_integer(mta_resend_first_arrival(w)));
 }
 
+/* Returns true if the earlier copy has ended here without reaching one of its recipients. */
+static bool is_worth_accepting_again(struct mta_work *w)
+{
+    if (was_deleted_unread(w))
+        return true;
+    return w->mts_id && find_unreceived(w);
+}
+
 bool mta_resend_accept(struct mta_work *w)
 {
     uint8_t first[MTA_DIGEST];
 
     memcpy(first, w->digest, sizeof(first));
-    if (find_last_resend(w) && (was_deleted_unread(w) || (w->mts_id && find_unreceived(w))) &&
-        make_next(w, w->digest, w->digest)) {
+    if (find_last_resend(w) && is_worth_accepting_again(w) && make_next(w, w->digest, w->digest)) {
         w->next_history.resend_count++;
         if (w->mts_id)
             find_first_arrival(w);

@@ -152,6 +152,11 @@ static void list_found(const json_t *found)
                          x4_json_text(first, "entry"), NULL, x4_json_text(first, "gateway"));
 }
 
+static bool is_single_bare_word(const struct ctl *ctl, const char *filter)
+{
+    return ctl->args.word_count == 1 && !strpbrk(filter, ":=");
+}
+
 int cmd_aftn_find(struct ctl *ctl)
 {
     const char *filter = filter_of(ctl);
@@ -173,7 +178,7 @@ int cmd_aftn_find(struct ctl *ctl)
                             x4_json_text_or(first, "gateway", args_option(&ctl->args, "gateway")));
     else if (!status || count)
         print_result(ctl, found, list_found);
-    if (!status && !count && !ctl->json && ctl->args.word_count == 1 && !strpbrk(filter, ":="))
+    if (!status && !count && !ctl->json && is_single_bare_word(ctl, filter))
         complain(0, "texts were not searched; to find a call sign, run: x400ctl aftn find text:%s",
                  filter);
     return status || count ? status : EXIT_REFUSED;

@@ -245,8 +245,8 @@ bool request_send(struct request *r)
     return r->status == EXIT_DONE;
 }
 
-/* Returns true if the call leaves it unknown whether x400d has stored the message. An earlier doubt
- * is ended only by the responses that x400d gives after it has looked up the key. */
+/* Returns true if it is unknown after this request whether x400d has stored the message. An earlier
+ * doubt is ended only by the responses that x400d gives after it has looked up the key. */
 static bool leaves_doubt(struct api_call *call, bool was_in_doubt)
 {
     const unsigned http = api_call_status(call);
