@@ -2,7 +2,7 @@
 /* Describes where a message would end up, for route queries and the preview of mail rules. */
 #pragma once
 
-#include "mta/routing/forecast.h"
+#include "mta/forecast/forecast.h"
 
 /* Returns the API type Forecast, or NULL if out of memory. */
 json_t *forecast_json(const struct directory *directory, const struct mta_forecast *forecast,

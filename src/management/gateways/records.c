@@ -15,8 +15,8 @@
 #include "conf/directory/rules/rules.h"
 #include "internet/mixer/address/message_id.h"
 #include "mta/config/lists.h"
+#include "mta/forecast/resolve.h"
 #include "mta/retain/track.h"
-#include "mta/routing/resolve.h"
 #include "mta/work/rule_matches.h"
 #include "mta/work/work.h"
 

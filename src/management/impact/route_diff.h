@@ -15,7 +15,7 @@
 #pragma once
 
 #include "management/impact/checks.h"
-#include "mta/routing/offline.h"
+#include "mta/forecast/offline.h"
 
 enum route_scope {
     SCOPE_ADDRESS, /* one address of a mailbox, list, contact or synced alias */

@@ -14,7 +14,7 @@
 
 #include "conf/directory/rules/condition.h"
 #include "management/impact/route_diff.h"
-#include "mta/routing/forecast.h"
+#include "mta/forecast/forecast.h"
 
 enum {
     AFTN_LETTERS = 8,

@@ -10,8 +10,7 @@
 #include "management/common/printing.h"
 #include "management/routing/routing.h"
 #include "mta/config/lists.h"
-#include "mta/routing/resolve.h"
-#include "mta/routing/routes.h"
+#include "mta/forecast/resolve.h"
 
 enum { ROWS_AT_ONCE = 32 };
 

@@ -10,7 +10,7 @@
 #include "management/routing/gateway_entry.h"
 #include "management/routing/routing.h"
 #include "mta/config/lists.h"
-#include "mta/routing/resolve.h"
+#include "mta/forecast/resolve.h"
 
 static json_t *explained_json(const struct mta_route_explained *e)
 {

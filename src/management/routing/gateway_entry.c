@@ -9,7 +9,7 @@
 #include "conf/directory/index/served.h"
 #include "conf/directory/index/typed_address.h"
 #include "mta/config/config.h"
-#include "mta/routing/question.h"
+#include "mta/forecast/question.h"
 
 /* The mail as one gateway would see it. */
 struct arrival {

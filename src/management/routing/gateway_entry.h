@@ -3,7 +3,7 @@
  * describes such mail therefore applies the gateway's address checks first. */
 #pragma once
 
-#include "mta/routing/routes.h"
+#include "mta/forecast/question.h"
 
 struct gateway_entry {
     const char *refusal; /* why the gateway refuses the mail; NULL if it does not */

@@ -7,7 +7,7 @@
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "management/routing/routing.h"
-#include "mta/routing/preview.h"
+#include "mta/forecast/preview.h"
 #include "mta/spool/row_fetch.h"
 #include "store/shared.h"
 

@@ -6,7 +6,7 @@
  * Members at other MTAs count as takers until their copies come back; the last copy to come back
  * fails. */
 #include "mta/dedup/claim.h"
-#include "mta/routing/resolve.h"
+#include "mta/forecast/resolve.h"
 
 #include "conf/directory/rules/rules.h"
 #include "mta/decide/decide.h"

@@ -9,7 +9,8 @@
 #include "mta/dedup/dedup.h"
 #include "mta/loops/loops.h"
 #include "mta/retain/track.h"
-#include "mta/routing/resolve.h"
+#include "mta/routing/redirection.h"
+#include "mta/routing/routes.h"
 #include "mta/work/derive.h"
 #include "mts/amend.h"
 

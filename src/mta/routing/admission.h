@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The tests that a message and each of its recipients must pass, as far as they depend only on the
  * envelope and the configuration. Real mail (decide/decide.c) and the predictions for operators
- * (resolve.c) both call these functions, so a test that is added here applies to both.
+ * (forecast/resolve.c) both call these functions, so a test that is added here applies to both.
  *
  * The other shared tests are those of a connector (candidates.h), a list (config/lists.h), a
  * mailbox (core/local.h), a redirection (redirection.h), the originator (name_owner.h) and the mail

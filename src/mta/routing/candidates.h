@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses among the connectors whose address spaces match a recipient (R2.11). It says why a
- * connector cannot take the recipient, and picks the best of the usable ones. It is used only
- * within this module. */
+ * connector cannot take the recipient, and picks the best of the usable ones. */
 #pragma once
 
 #include "mta/config/settings.h"

@@ -2,6 +2,8 @@
 /* Extends and tests redirection histories (redirection.h). */
 #include "mta/routing/redirection.h"
 
+#include "mta/config/settings.h"
+#include "mta/core/state.h"
 #include "mts/amend.h"
 
 int mta_redirection_record(const struct mts_recipient *recipient,
@@ -53,4 +55,14 @@ int mta_redirection_loops(const struct directory *directory, const struct ber_li
             return 1;
     }
     return is_copy ? leads_back_to_mailbox(directory, history, to, arena) : 0;
+}
+
+int mta_default_recipient(const struct mta *mta, const struct or_address *unknown, const char **out)
+{
+    const struct mta_settings *s = mta->settings;
+    const int error = conf_assigned(s->server, "default-recipients", unknown, out);
+
+    if (*out)
+        *out = conf_party_address(s->directory, s->server, *out);
+    return error;
 }

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps a recipient's redirection history, and finds loops in it (R3.3), both for real mail
- * (decide/redirect.c) and for predictions (resolve.c). */
+ * (decide/redirect.c) and for predictions (forecast/resolve.c). Also finds the default recipient
+ * for an unknown name. */
 #pragma once
 
 #include "mta/config/lists.h"
 #include "mts/envelope.h"
+
+struct mta;
 
 enum { MTA_REDIRECTIONS = 16 }; /* limit per recipient; more count as a loop */
 
@@ -20,3 +23,8 @@ int mta_redirection_record(const struct mts_recipient *recipient,
  * is_copy means that a recipient has already kept the message. */
 int mta_redirection_loops(const struct directory *directory, const struct ber_list *history,
                           const struct or_name *to, bool is_copy, struct arena *arena);
+
+/* Sets *out to the address of the default recipient for an unknown name, or to NULL. Returns X4_OK
+ * or X4_ENOMEM. */
+int mta_default_recipient(const struct mta *mta, const struct or_address *unknown,
+                          const char **out);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the route of one recipient, which is the connector that takes it next, and explains that
- * choice to operators. It can also test the route over a given connector, or find one under
- * settings that are not yet active. */
+/* Finds the route of one recipient, which is the connector that takes it next. It can also test
+ * the route over a given connector, or find one under settings that are not yet active. */
 #pragma once
 
 #include "mta/queue/route.h"
@@ -68,60 +67,7 @@ struct mta_route mta_route_address(struct mta_work *work, const struct or_addres
  * for the recipient. */
 struct mta_route mta_route_over(struct mta_work *work, uint32_t recipient, const char *dn);
 
-/* ---- routing, explained ---------------------------------------------------------------------- */
-
 /* Explains MTA_ROUTE_NOT_SHARED to the operator. The usual cause is a typing error, so
  * share-address-space is mentioned only if the address may belong to another MTA. */
 const char *mta_explain_unassigned(struct mta *mta, const struct or_address *to,
                                    struct arena *arena);
-
-struct mta_candidate {
-    const char *connector; /* DN */
-    const char *space;     /* the matching address space */
-    int cost;
-    bool matched, usable;
-    bool is_backup;          /* can take over if the chosen connector fails */
-    const char *routed_by;   /* for an AFTN route: DN of the connector or edition that defines it */
-    const char *attribute;   /* the attribute that determined the match, or "" */
-    const char *why;         /* human-readable explanation */
-    const char *passed_over; /* why a usable connector was not chosen, or NULL */
-};
-
-enum { MTA_CANDIDATES = 64 };
-
-struct mta_route_explained {
-    const char *mailbox; /* DN, if the recipient is local */
-    const char *list;    /* DN, if it is a list; set by mta_route_resolve() */
-    struct mta_candidate candidate[MTA_CANDIDATES];
-    size_t count;
-    int chosen;                 /* index, -1: none */
-    const char *no_route;       /* why there is neither mailbox nor connector; else NULL */
-    bool is_unknown;            /* the failure is due to the address alone */
-    bool needs_1988;            /* the failure is due to connectors with 1984 P1 */
-    bool is_sending;            /* the chosen connector can send now */
-    bool has_backups_marked;    /* is_backup of the candidates is valid */
-    const char *working_backup; /* DN of the best backup if it can send now, or NULL */
-};
-
-struct mta_route_question {
-    const struct or_address *to;
-    const char *from; /* DN of the connector that the message comes from, or NULL */
-    uint64_t content_len;
-    const struct mts_envelope *sent_as; /* for delivery restrictions; NULL: none apply */
-    /* These two are for callers that ask about many addresses, because explaining each row costs
-     * far more than routing. */
-    bool is_brief;               /* return only the chosen candidate, without explanations */
-    struct mta_choices *choices; /* cache for questions that differ only in `to`, or NULL */
-    int64_t at_ms;               /* selects the edition of the AFTN tables; 0: now */
-    /* sent_as also has the priority, content type and label, and `from` is NULL only for a
-     * submission. */
-    bool is_fully_specified;
-    bool is_distress;  /* so that only some rules apply */
-    bool is_copy;      /* of a rule or a mailbox, and not yet passed to a list's members */
-    bool is_rule_copy; /* so that no rules apply */
-    const struct mta_redirectors *redirectors; /* as in struct mta_route_query */
-    struct mta_queue *stand_in;                /* likewise */
-};
-
-int mta_route_explain(struct mta *mta, const struct mta_route_question *question,
-                      struct arena *arena, struct mta_route_explained *out);

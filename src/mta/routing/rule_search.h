@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the mail rules that apply to one recipient. Real mail (decide/mail_rules.c) and the
- * operator's route query (resolve.c) both use this search, so that they agree. */
+ * operator's route query (forecast/resolve.c) both use this search, so that they agree. */
 #pragma once
 
 #include "conf/directory/rules/rules.h"

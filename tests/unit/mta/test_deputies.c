@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "base/units.h"
-#include "mta/routing/resolve.h"
+#include "mta/forecast/resolve.h"
 #include "mts/amend.h"
 
 #include <setjmp.h>

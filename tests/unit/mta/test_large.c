@@ -9,6 +9,7 @@
 #include "base/limits.h"
 #include "ber/strict.h"
 #include "mta/accept/reception.h"
+#include "mta/forecast/explain.h"
 #include "mta/requeue/batch.h"
 #include "mta/routing/routing.h"
 #include "mta/work/work.h"

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "mta/accept/reception.h"
+#include "mta/forecast/explain.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

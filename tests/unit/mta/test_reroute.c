@@ -2,6 +2,7 @@
 /* The choice of a way, other ways when one fails or will not do, and what copies tell of it. */
 #include "cached.h"
 #include "fixture.h"
+#include "mta/forecast/explain.h"
 
 #include "../mts/ber_text.h"
 #include "conf/directory/edit/edit.h"

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs the router in a minimal MTA that has only settings and a clock (offline.h). */
-#include "mta/routing/offline.h"
+#include "mta/forecast/offline.h"
 
 #include "base/compare.h"
 #include "conf/directory/rules/rules.h"
 #include "mta/config/blank_admd.h"
 #include "mta/core/state.h"
+#include "mta/forecast/forecast.h"
 #include "mta/routing/candidates.h"
-#include "mta/routing/forecast.h"
 
 #include <stdlib.h>
 

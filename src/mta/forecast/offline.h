@@ -5,7 +5,7 @@
  * for one that the caller declares as failed. */
 #pragma once
 
-#include "mta/routing/routes.h"
+#include "mta/forecast/question.h"
 #include "route/route.h"
 
 struct conf_rule;

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Predicts everywhere that a message would end up, without sending it. resolve.h follows one
  * address; a forecast repeats that for each list member and each copy. Route queries and the
- * preview of a configuration change both use it, so they agree. */
+ * preview of a configuration change both use it, so they agree.
+ *
+ * The module predicts what the MTA would do, and changes nothing. explain.h gives the reasons for a
+ * route, offline.h runs predictions under other settings, and preview.h does so for queued items.
+ */
 #pragma once
 
-#include "mta/routing/resolve.h"
+#include "mta/forecast/resolve.h"
 
 enum { MTA_FORECAST_ARENA = 256 * 1024 * 1024 };
 

@@ -2,7 +2,7 @@
 /* Follows an address through the deputies of mailboxes, without sending anything, until it reaches
  * a mailbox, a list, a connector, or an obstacle at which mail would be returned (resolve.h). Lists
  * are not expanded. For an unknown name it finds the default recipient. */
-#include "mta/routing/resolve.h"
+#include "mta/forecast/resolve.h"
 
 #include "mta/config/blank_admd.h"
 
@@ -15,16 +15,6 @@
 #include "mta/routing/name_owner.h"
 #include "mta/routing/rule_search.h"
 #include "mts/amend.h"
-
-int mta_default_recipient(const struct mta *mta, const struct or_address *unknown, const char **out)
-{
-    const struct mta_settings *s = mta->settings;
-    const int error = conf_assigned(s->server, "default-recipients", unknown, out);
-
-    if (*out)
-        *out = conf_party_address(s->directory, s->server, *out);
-    return error;
-}
 
 /* ---- mail rules ------------------------------------------------------------------------------ */
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds the envelopes of hypothetical mail (question.h). */
-#include "mta/routing/question.h"
+#include "mta/forecast/question.h"
 
 #include "mta/config/restrictions.h"
 #include "mta/routing/redirection.h"

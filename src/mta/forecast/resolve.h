@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Determines the final destination of an address, following all redirections, without sending
  * anything. Used for operator queries, and to detect list members that are redirected back to their
- * list (decide/list_deputy.c). Also finds the default recipient for an unknown name. */
+ * list (decide/list_deputy.c). */
 #pragma once
 
-#include "mta/routing/question.h"
+#include "mta/forecast/explain.h"
 #include "mta/routing/redirection.h"
 #include "mta/work/lookups.h"
 
@@ -69,8 +69,3 @@ const struct conf_rule *mta_find_rejecting_rule(struct mta *mta, struct mta_rout
  * they all match, 0 if not, or X4_ENOMEM. */
 int mta_question_matches(struct mta *mta, const struct mta_route_question *question,
                          const struct conf_rule *rule, unsigned fields, struct arena *arena);
-
-/* Sets *out to the address of the default recipient for an unknown name, or to NULL. Returns X4_OK
- * or X4_ENOMEM. */
-int mta_default_recipient(const struct mta *mta, const struct or_address *unknown,
-                          const char **out);

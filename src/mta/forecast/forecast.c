@@ -2,7 +2,7 @@
 /* Follows a hypothetical message through lists, forwarding and copies (forecast.h). As in decide/,
  * copies come last, and each list and member gets a message only once. Held recipients are
  * followed after all others, as if they had then been released. */
-#include "mta/routing/forecast.h"
+#include "mta/forecast/forecast.h"
 
 #include "conf/directory/rules/rules.h"
 #include "mta/config/lists.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Routes a queued item under settings that are not in force, without changing anything, to preview
  * a change of the configuration. */
-#include "mta/routing/preview.h"
+#include "mta/forecast/preview.h"
 
 #include "mta/routing/routes.h"
 #include "mta/work/work.h"
