@@ -56,9 +56,12 @@ class Office(x400.Relay):
                                                 'password-hash': HASH, 'max-associations': 2 * SESSIONS}
         self.mta.write_site(self.site)
 
-    def bind(self, user: str) -> Any:
-        from harness import p1client, p7client
-        client = p7client.P7Client(p1client.Transport(self.here.address, self.port))
+    def bind(self, user: str, protocol: str = 'P7') -> Any:
+        """Over P3, the client only submits, so that it is not offered the mailbox's entries."""
+        from harness import p1client, p3client as p3, p7client
+        transport = p1client.Transport(self.here.address, self.port)
+        client = (p7client.P7Client(transport) if protocol == 'P7' else
+                  p3.P3Client(transport, syntaxes=(p3.MTS_BIND, p3.SUBMISSION)))
         return client.bind(self.here.user(user), PASSWORD)
 
     def fill(self, user: str, count: int) -> None:

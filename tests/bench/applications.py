@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the mail API costs: sending beside P3, many waiting clients, and the largest messages. Each part has
-its own x400d and x400-admin."""
+"""What the mail API costs: many waiting clients, and the largest messages. Each part has its own x400d and
+x400-admin."""
 import base64
 import concurrent.futures
 import contextlib
@@ -17,8 +17,6 @@ from access import Figure
 from measure import KIB, MIB
 
 CLIENTS, WAITING_CLIENTS = 10, 200
-MESSAGES, QUICK_MESSAGES = 500, 50  # of each client
-P3_FACTOR = 5  # P3 sends more messages, so that its run is not much shorter
 DELIVERIES = 20
 LARGEST_FILE = 12 * MIB - KIB  # In base64, it fills a request of 16 MiB.
 PAUSE = 0.1  # seconds in which a request that has been sent reaches its waiting state
@@ -71,7 +69,7 @@ class Client:
 
 
 @contextlib.contextmanager
-def token_for(admin, mailbox, name=None):
+def token_for(admin, mailbox):
     """Yields a function that connects a client. Use the client at once, as idle connections are closed."""
     def connect():
         client = Client(console.Client(admin).connect().sock, token)
@@ -81,52 +79,9 @@ def token_for(admin, mailbox, name=None):
         return client
 
     from harness import console
-    token = admin.mta.ctl('token', 'create', name or mailbox, mailbox)['token']
+    token = admin.mta.ctl('token', 'create', mailbox, mailbox)['token']
     with contextlib.ExitStack() as stack:
         yield connect
-
-
-# ---- sending ------------------------------------------------------------------------------------
-
-def check_delivered(office, count):
-    from harness.mta import wait_for
-    wait_for(lambda: len(office.mta.entries('u2')) == count, f'{count} messages are delivered')
-
-
-def p3_rate(build, directory, count):
-    with access.Office(build, directory, 2) as office:
-        sent = office.load('--to', office.at, '--protocol', 'p3', '--user-password', access.PASSWORD,
-                           '--originator', office.here.user('u1'), '--recipient', office.here.user('u2'),
-                           '-m', count * CLIENTS, '-c', CLIENTS, '-s', KIB)['sent']
-        check_delivered(office, count * CLIENTS)
-    return sent['per-second']
-
-
-def api_rate(build, directory, count, tokens=1):
-    with running(build, directory) as (office, admin), contextlib.ExitStack() as stack:
-        connects = [stack.enter_context(token_for(admin, 'u1', f'app{n}')) for n in range(tokens)]
-        clients = [connects[n % tokens]() for n in range(CLIENTS)]
-        body = json.dumps({'to': [office.here.user('u2')], 'subject': 'Order', 'text': 'x' * KIB}).encode()
-        start = time.monotonic()
-        with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
-            list(pool.map(lambda client: client.send(body, count), clients))
-        seconds = time.monotonic() - start
-        check_delivered(office, count * CLIENTS)
-    return count * CLIENTS / seconds
-
-
-def sending(arguments, directory):
-    count = QUICK_MESSAGES if arguments.quick else MESSAGES
-    rounds = [(p3_rate(arguments.build, directory / f'p3-{n}', P3_FACTOR * count),
-               api_rate(arguments.build, directory / f'api-{n}', count),
-               api_rate(arguments.build, directory / f'tokens-{n}', count, CLIENTS))
-              for n in range(1 if arguments.quick else arguments.rounds)]
-    yield Figure(f'messages of 1 KiB a second, {CLIENTS} clients',
-                 statistics.median(api for _, api, _ in rounds))
-    yield Figure('as a ratio to P3', statistics.median(api / p3 for p3, api, _ in rounds), least=0.1)
-    yield Figure(f'messages a second with {CLIENTS} different tokens',
-                 statistics.median(separate for _, _, separate in rounds))
-    yield Figure('as a ratio to one token', statistics.median(separate / api for _, api, separate in rounds))
 
 
 # ---- waiting ------------------------------------------------------------------------------------
@@ -182,13 +137,13 @@ def waiting(arguments, directory):
 
 # ---- memory -------------------------------------------------------------------------------------
 
-def peak_kib(pid, children):
+def peak_kib(pid):
     """The sum of the peak sizes of a process and its present descendants."""
-    try:
-        own = measure.memory_kib(pid, 'VmHWM')
-    except (OSError, AttributeError):  # The process has just ended.
-        return 0
-    return own + sum(peak_kib(child, children) for child in children.get(pid, []))
+    total = 0
+    for member in measure.family(pid):
+        with contextlib.suppress(OSError, AttributeError):  # The process has just ended.
+            total += measure.memory_kib(member, 'VmHWM')
+    return total
 
 
 def memory(arguments, directory):
@@ -201,17 +156,18 @@ def memory(arguments, directory):
             peak, unfinished = 0, uploads
             while unfinished:
                 unfinished = concurrent.futures.wait(uploads, timeout=0.005).not_done
-                peak = max(peak, peak_kib(admin.process.pid, measure.children()))
+                peak = max(peak, peak_kib(admin.process.pid))
         for upload in uploads:
             upload.result()
-        check_delivered(office, CLIENTS)
+        if len(office.mta.entries('u2')) != CLIENTS:
+            raise RuntimeError('not all messages have been delivered')
     yield Figure(f'x400-admin and its workers, while {CLIENTS} clients send the largest message: MiB',
                  peak / 1024, most=256)
 
 
 def bench(arguments, scratch, say):
     figures = []
-    for part in sending, waiting, memory:
+    for part in waiting, memory:
         if arguments.only in part.__name__:
             say(part.__name__)
             figures += part(arguments, pathlib.Path(scratch, part.__name__))

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is measured outside of the programs: the disk, processor time, memory, the machine."""
+import contextlib
 import os
 import pathlib
 import platform
@@ -8,6 +9,7 @@ import statistics
 import time
 
 KIB, MIB, GIB = 1024, 1024 ** 2, 1024 ** 3
+TIMEOUT = 900  # seconds that any one measurement may take
 TICK = os.sysconf('SC_CLK_TCK')
 
 
@@ -28,32 +30,51 @@ def flush_rate(directory, seconds=1.0):
     return rate
 
 
-def children():
-    """{process: its children} of this moment."""
-    out = {}
-    for entry in os.scandir('/proc'):
-        if entry.name.isdigit():
+def family(pid):
+    """A process and its descendants at this moment."""
+    children = []
+    with contextlib.suppress(OSError):  # The process or a thread has just ended.
+        for task in pathlib.Path(f'/proc/{pid}/task').iterdir():
+            children += (task / 'children').read_text().split()
+    return [pid, *(member for child in children for member in family(int(child)))]
+
+
+def wait_asleep(*pids, pause=0.2):
+    """Returns when all threads sleep, and none has run between two looks. The looks become rarer, until
+    they are `pause` seconds apart."""
+    def look():
+        words = []
+        for pid in pids:
             try:
-                stat = pathlib.Path(entry.path, 'stat').read_text()
-            except OSError:
-                continue
-            out.setdefault(int(stat.rsplit(')', 1)[1].split()[1]), []).append(int(entry.name))
-    return out
+                for task in pathlib.Path(f'/proc/{pid}/task').iterdir():
+                    words += re.findall(r'\n(?:State|voluntary_ctxt_switches):\s(\w+)',
+                                        (task / 'status').read_text())
+            except (FileNotFoundError, ProcessLookupError):
+                words += 'R' if os.path.exists(f'/proc/{pid}') else 'Z', ''  # It or a thread has ended.
+        return words
+
+    began = time.monotonic()
+    while set((seen := look())[::2]) - {'S', 'Z'} or seen != look():
+        if (waited := time.monotonic() - began) > TIMEOUT:
+            raise RuntimeError('the servers do not come to rest')
+        time.sleep(min(0.001 + waited / 2, pause))
+
+
+def cpu_of_threads(pid):
+    """Seconds that the threads of one process have run."""
+    return time.clock_gettime(~pid << 3 | 2)  # what clock_getcpuclockid() gives
 
 
 def cpu_of(pid):
-    """Seconds that one process has run, with its threads and children that ended."""
-    running = time.clock_gettime(~pid << 3 | 2)  # what clock_getcpuclockid() gives
+    """The same with its children that have ended."""
     fields = pathlib.Path(f'/proc/{pid}/stat').read_text().rsplit(')', 1)[1].split()
-    return running + (int(fields[13]) + int(fields[14])) / TICK
+    return cpu_of_threads(pid) + (int(fields[13]) + int(fields[14])) / TICK
 
 
 def cpu_seconds(pid):
     """The same of a process and all below it."""
-    family, todo, total = children(), [pid], 0.0
-    while todo:
-        one = todo.pop()
-        todo += family.get(one, [])
+    total = 0.0
+    for one in family(pid):
         try:
             total += cpu_of(one)
         except OSError:

@@ -17,7 +17,6 @@ import signal
 import socket
 import subprocess
 import sys
-import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -25,7 +24,7 @@ import measure
 import sheets
 import start
 import x400
-from measure import KIB, MIB
+from measure import KIB, MIB, wait_asleep
 
 STOPPED_CLOCK = pathlib.Path(__file__).with_name('stopped_clock.c')
 # To accept the cost of a change, raise the job's value and give the reason. Reset it after the next release.
@@ -35,23 +34,6 @@ QUEUED, MAILBOXES = 30000, 500
 PORTION = 32 * KIB
 # Callgrind would count "rep movsb" once for each octet, and copies would then outweigh all else.
 TUNABLES = ':'.join(f'glibc.cpu.x86_rep_{name}_threshold={measure.GIB}' for name in ('movsb', 'stosb'))
-
-
-def wait_asleep(*pids: int) -> None:
-    """Returns when all threads sleep, and none has run between two looks."""
-    def look() -> list[str]:
-        try:
-            return [word for pid in pids for task in pathlib.Path(f'/proc/{pid}/task').iterdir()
-                    for word in re.findall(r'\n(?:State|voluntary_ctxt_switches):\s(\w+)',
-                                           (task / 'status').read_text())]
-        except (FileNotFoundError, ProcessLookupError):
-            return ['R']  # a thread has just ended
-
-    began = time.monotonic()
-    while set((seen := look())[::2]) - {'S', 'Z'} or seen != look():
-        if (waited := time.monotonic() - began) > x400.TIMEOUT:
-            raise RuntimeError('x400d does not come to rest')
-        time.sleep(min(0.001 + waited / 2, 0.2))
 
 
 class Counted:

@@ -37,22 +37,22 @@ SEARCHES = {
 }
 
 
-def fill(relay: x400.Relay, messages: int) -> str:
+def fill(relay: x400.Relay, messages: int, draw: random.Random) -> str:
     """Returns the identifier of the oldest message."""
-    mta, here, draw = relay.mta, relay.mta.place, random.Random(1)
+    mta, here, batch = relay.mta, relay.mta.place, min(BATCH, messages // 10)
     mta.ctl('set', here.server, 'archive=true')
     mta.ctl('add', 'mailbox', 'leaver', f'addresses={here.user("Leaver")}')
     with relay.background('listening', *relay.taking(relay.side), '-m', 0):
         oldest = mta.send(here.user('ann'), [here.user('Zimmer'), relay.side.user('bob')], 'Needed urgently')
         mta.wait_idle()
     mta.send(here.user('bob'), [here.user('Zimmer')], 'Still queued', 'Hello', '--deferred', '+1d')
-    for n in range(messages // BATCH):
+    for n in range(messages // batch):
         sender = ['--originator', relay.source.user(f'{draw.choice(NAMES)}{n}'), '-c', 20]
         if n % 10 == 0:
-            relay.load(*relay.sending(BATCH, to=here), *sender, '-s', 200)
+            relay.load(*relay.sending(batch, to=here), *sender, '-s', 200)
             continue
         recipient = relay.sink.user(f'{draw.choice(NAMES)}{n}')
-        relay.load(*relay.sending(BATCH), *relay.taking(), *sender, '--recipient', recipient)
+        relay.load(*relay.sending(batch), *relay.taking(), *sender, '--recipient', recipient)
     mta.ctl('delete', 'leaver')
     return oldest
 
@@ -148,7 +148,7 @@ def measure_size(arguments: argparse.Namespace, scratch: str, messages: int) -> 
 
     seconds: dict[str, dict[str, float]] = {}
     with x400.Relay(arguments.build, pathlib.Path(scratch, 'relay')) as relay:
-        oldest = fill(relay, messages)
+        oldest = fill(relay, messages, random.Random(arguments.seed))
         relay.mta.stop()
     file = relay.mta.store / 'store.db'
     vary_subjects(file)

@@ -9,11 +9,11 @@ import sys
 from typing import NamedTuple
 
 import measure
+from measure import TIMEOUT
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / 'system'))
 
 FAR_PORT = 1024 + 102
-TIMEOUT = 900  # seconds that any one measurement may take
 BASELINE_MESSAGES = 2000
 
 

@@ -107,14 +107,13 @@ def test_configuration_against_a_build(monkeypatch, tmp_path):
 
 
 def test_applications(monkeypatch):
-    sizes_for_a_test = {'CLIENTS': 2, 'WAITING_CLIENTS': 3, 'QUICK_MESSAGES': 3, 'DELIVERIES': 2,
-                        'LARGEST_FILE': MIB}
+    sizes_for_a_test = {'CLIENTS': 2, 'WAITING_CLIENTS': 3, 'DELIVERIES': 2, 'LARGEST_FILE': MIB}
     for name, value in sizes_for_a_test.items():
         monkeypatch.setattr(applications, name, value)
     arguments = argparse.Namespace(build=BUILD, quick=True, only='')
     with tempfile.TemporaryDirectory() as scratch:  # tmp_path is too long for a control socket.
         figures = applications.bench(arguments, scratch, heard([]))[0]['figures']
-    assert len(figures) == 10 and all(value > 0 for value in figures.values())
+    assert len(figures) == 6 and all(value > 0 for value in figures.values())
 
 
 def test_sheets(monkeypatch, tmp_path):
