@@ -22,6 +22,7 @@ struct mta_next_hop {
     const char *dn;                   /* the connector's */
     const struct conf_object *server; /* on which the connector runs, or NULL */
     uint64_t size_limit;              /* maximum content size in octets; 0: no limit */
+    int64_t retry_ms;                 /* the time between attempts to transfer a message */
     bool to_1984;                     /* outbound connections use 1984 P1 */
     bool closed; /* nothing is sent: the connector is disabled, or its schedule is "never" */
     bool keeps_order;

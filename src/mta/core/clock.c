@@ -10,6 +10,9 @@
 #define TOPIC SLICE_LIT("clock")
 #define KEY   SLICE_LIT("guard")
 
+/* A step back delays every retry by its length, even if it is too small to affect expiry. */
+enum { HARMLESS_STEP_BACK_MS = 30 * SECOND_MS };
+
 int64_t mta_fresh_now(const struct mta *mta)
 {
     if (mta->io->ops->update_now)
@@ -57,7 +60,6 @@ static void handle_change(const struct mta *mta, enum clock_change change)
     if (change != CLOCK_JUMPED)
         return;
     clock->steady_since_ms = clock->guard.last.wall_ms;
-    clock->has_gone_back |= clock->guard.jump_ms < 0;
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_CLOCK_JUMPED, EV_INT("ms", clock->guard.jump_ms),
               EV_STR("detail", clock_guard_describe(&clock->guard, text)));
 }
@@ -72,6 +74,7 @@ const struct clock_guard *mta_clock(const struct mta *mta)
         mta->io->ops->update_now(mta->io);
         now = read_clocks(mta);
     }
+    mta->clock->has_gone_back |= now.wall_ms < guard->last.wall_ms - HARMLESS_STEP_BACK_MS;
     handle_change(mta, clock_guard_update(guard, now));
     return guard;
 }

@@ -23,6 +23,17 @@ struct mta_item *mta_item_new(int64_t id, int64_t object_id)
     return item;
 }
 
+/* A retry that is further away than the connector's interval may have been scheduled while the
+ * clock was ahead. It would also delay the rest of the item's sequence. */
+static bool is_retry_too_late(const struct mta *mta, const struct mta_queue *queue, int64_t next_ms)
+{
+    struct mta_next_hop hop;
+
+    if (!next_ms || next_ms <= mta_wall(mta))
+        return false;
+    return !mta_describe_next_hop(mta, queue->dn, &hop) || next_ms > mta_wall(mta) + hop.retry_ms;
+}
+
 struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
                                const struct store_queued *row)
 {
@@ -33,8 +44,7 @@ struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
         return NULL;
     item->arrival_ms = row->object.arrival_ms;
     item->next_ms = row->item.next_ms;
-    /* Such a retry was probably scheduled while the clock was ahead. */
-    if (queue != mta->deferred && item->next_ms && mta_clock_is_far_ahead(mta, item->next_ms))
+    if (queue != mta->deferred && is_retry_too_late(mta, queue, item->next_ms))
         item->next_ms = mta_wall(mta);
     item->expires_ms = row->item.expires_ms;
     item->content_len = row->object.content_len;

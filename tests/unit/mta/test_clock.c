@@ -147,27 +147,52 @@ static void fail_transfer(struct bench *b)
 
     assert_non_null(out);
     mta_out_failed(
-        &out, &(struct mta_failed){.delay_ms = MINUTES(10), .max_attempts = -1, .text = "refused"});
+        &out, &(struct mta_failed){.delay_ms = MINUTES(2), .max_attempts = -1, .text = "refused"});
     bench_settle(b);
     assert_int_equal(mta_find_queue(b->mta, TO_PARIS)->ready_count, 0);
 }
 
-static void a_retry_does_not_wait_for_the_clock_to_catch_up(void **state)
+static void assert_retried_after_correction(int64_t error_ms)
 {
-    (void)state;
     for (int restarts = 0; restarts < 2; restarts++) {
         struct bench *b = running_bench();
 
-        bench_jump_clock(b, YEAR);
+        bench_jump_clock(b, error_ms);
         bench_submit(b, &to_both, SLICE_LIT("hello"));
         fail_transfer(b);
-        bench_jump_clock(b, -YEAR);
+        bench_jump_clock(b, -error_ms);
         for (int i = 0; i < 2 * restarts; i++) /* The second start no longer sees a jump. */
             bench_restart(b);
         bench_advance(b, MINUTES(1));
         assert_true(slice_present(bench_send(b, TO_PARIS)));
         bench_free(&b);
     }
+}
+
+static void a_retry_does_not_wait_for_the_clock_to_catch_up(void **state)
+{
+    (void)state;
+    assert_retried_after_correction(YEAR);
+    assert_retried_after_correction(MINUTES(60));
+    assert_retried_after_correction(MINUTES(5));
+}
+
+static void a_retry_keeps_its_time_after_a_tiny_step_or_a_restart(void **state)
+{
+    struct bench *b = running_bench();
+
+    (void)state;
+    bench_submit(b, &to_both, SLICE_LIT("hello"));
+    fail_transfer(b);
+    bench_jump_clock(b, -10 * SECOND_MS);
+    bench_advance(b, 30 * SECOND_MS);
+    assert_int_equal(mta_find_queue(b->mta, TO_PARIS)->ready_count, 0);
+    bench_restart(b);
+    bench_advance(b, 30 * SECOND_MS);
+    assert_int_equal(mta_find_queue(b->mta, TO_PARIS)->ready_count, 0);
+    bench_advance(b, 75 * SECOND_MS);
+    assert_true(slice_present(bench_send(b, TO_PARIS)));
+    bench_free(&b);
 }
 
 static struct mta_item *submit_deferred(struct bench *b)
@@ -244,6 +269,7 @@ int main(void)
         cmocka_unit_test(what_was_written_while_behind_lasts_its_time),
         cmocka_unit_test(a_latest_delivery_time_does_not_wait),
         cmocka_unit_test(a_retry_does_not_wait_for_the_clock_to_catch_up),
+        cmocka_unit_test(a_retry_keeps_its_time_after_a_tiny_step_or_a_restart),
         cmocka_unit_test(a_failed_release_does_not_wait_for_the_clock_to_catch_up),
         cmocka_unit_test(a_failed_command_does_not_release_a_deferred_message),
         cmocka_unit_test(a_flow_changes_in_order),

@@ -3,6 +3,7 @@
  * which protocol and contents it takes, and how it is recognized under another connector's name. */
 #include "connector/x400/profile/profile.h"
 
+#include "base/units.h"
 #include "conf/schema/dependent.h"
 #include "ipm/convert/convert.h"
 
@@ -54,6 +55,7 @@ void x400_describe_next_hop(const struct directory *directory, const struct conf
     struct conf_week week;
 
     out->server = stack ? directory_above(directory, stack, CONF_SERVER) : NULL;
+    out->retry_ms = conf_int(o, "transfer-interval") * SECOND_MS;
     out->to_1984 = conf_enum(o, "conformance") == CONF_1984;
     out->closed = out->closed || conf_schedule(o, "schedule", &week) == CONF_NEVER;
     out->tls = (enum conf_tls)conf_enum(o, "tls");
