@@ -310,6 +310,20 @@ static void resolve_receipt(struct mta_work *w, uint32_t i, struct mta_destinati
     destination->mailbox = mailbox_for_receipt(w, r, destination->route);
 }
 
+/* Any MTA on a routing loop may convert the message. The loop is then what has to be fixed,
+ * although an unchanged message might have been allowed another round. */
+static void refuse_altered(struct mta_work *w, uint32_t i)
+{
+    const enum mts_loop loop = mta_check_trace_strictly(w, i);
+
+    if (loop != MTS_LOOP_NONE)
+        mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, mts_loop_text(loop));
+    else
+        mta_fail_recipient(w, i, MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC,
+                           "another MTA sent the message back with a changed content, so it was "
+                           "not relayed in the originator's name");
+}
+
 void mta_decide_recipient(struct mta_work *w, uint32_t i)
 {
     const struct mts_recipient *r = mta_work_fields(w, i);
@@ -353,9 +367,7 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     else if (!choice.queue)
         no_way(w, i, choice.why);
     else if (w->next_history.borrowed & MTA_BORROWED_ALTERED)
-        mta_fail_recipient(w, i, MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC,
-                           "another MTA sent the message back with a changed content, so it was "
-                           "not relayed in the originator's name");
+        refuse_altered(w, i);
     else if (mta_loop_is_found(w, i, &choice))
         mta_fail_loop(w, i);
     else

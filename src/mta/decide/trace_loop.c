@@ -90,6 +90,19 @@ static bool may_be_forwarded_back(struct mta_work *w, uint32_t i, size_t visits)
     return route.queue || route.why != MTA_ROUTE_BACK;
 }
 
+static bool is_explained_by_histories(struct mta_work *w, uint32_t i,
+                                      const struct mts_revisit *revisit,
+                                      const struct ber_list *expansions)
+{
+    struct arena scratch;
+    const struct ber_list redirections =
+        mta_work_redirections(w, &mta_work_fields(w, i)->extensions, &scratch);
+    const bool is_explained = mts_revisit_is_explained(revisit, &redirections, expansions);
+
+    arena_free(&scratch);
+    return is_explained;
+}
+
 /* Marks the recipients for which a redirection or an expansion explains the second visit (R2.6h,
  * R2.6j). Returns true if this applies to all recipients. */
 static bool mark_explained_revisits(struct mta_work *w, const struct mts_loop_query *query)
@@ -102,15 +115,10 @@ static bool mark_explained_revisits(struct mta_work *w, const struct mts_loop_qu
     bool all = true;
 
     for (uint32_t i = 0; excused && i < mta_work_envelope(w)->recipients.count; i++) {
-        struct ber_list redirections;
-        struct arena scratch;
-
         if (!mta_work_is_responsible(w, i))
             continue;
-        redirections = mta_work_redirections(w, &mta_work_fields(w, i)->extensions, &scratch);
-        excused[i] = mts_revisit_is_explained(&revisit, &redirections, &expansions) ||
+        excused[i] = is_explained_by_histories(w, i, &revisit, &expansions) ||
                      (lacks_histories && may_be_forwarded_back(w, i, revisit.visits));
-        arena_free(&scratch);
         any |= excused[i];
         all &= excused[i];
     }
@@ -158,6 +166,14 @@ static enum mts_loop check_loop(struct mta_work *w, const struct ber_list *trace
     return loop;
 }
 
+static void log_loop(struct mta_work *w, enum mts_loop loop)
+{
+    w->root->counters->loops++;
+    MTA_WORK_EVENT(w, loop == MTS_LOOP_TRACE_FULL ? EVENT_TRACE_TOO_LONG : EVENT_LOOP_DETECTED,
+                   EV_STR("mts-id", w->mts_id), EV_STR("connector", w->source),
+                   EV_STR("detail", mts_loop_text(loop)));
+}
+
 /* Objects submitted here cannot have looped. */
 enum mts_loop mta_check_trace(struct mta_work *w, const struct ber_list *trace,
                               const struct ber_list *extensions)
@@ -172,11 +188,32 @@ enum mts_loop mta_check_trace(struct mta_work *w, const struct ber_list *trace,
     if (error)
         w->error = error;
     loop = check_loop(w, trace, &internal);
-    if (loop == MTS_LOOP_NONE)
-        return loop;
-    w->root->counters->loops++;
-    MTA_WORK_EVENT(w, loop == MTS_LOOP_TRACE_FULL ? EVENT_TRACE_TOO_LONG : EVENT_LOOP_DETECTED,
-                   EV_STR("mts-id", w->mts_id), EV_STR("connector", w->source),
-                   EV_STR("detail", mts_loop_text(loop)));
+    if (loop != MTS_LOOP_NONE)
+        log_loop(w, loop);
+    return loop;
+}
+
+enum mts_loop mta_check_trace_strictly(struct mta_work *w, uint32_t recipient)
+{
+    const struct mts_envelope *env = mta_work_envelope(w);
+    const struct ber_list expansions = mta_work_expansions(w);
+    const struct mts_loop_limits no_allowances = {.reroutes = 0, .sites = 0};
+    struct ber_list internal;
+    const struct mts_loop_query query = {&w->mta->settings->identity, &env->trace, &internal,
+                                         is_from_other_domain(w, &env->trace), &no_allowances};
+    struct mts_revisit revisit;
+    enum mts_loop loop;
+    int error;
+
+    if (w != w->root) /* A list or a redirection of ours has just given it a new recipient. */
+        return MTS_LOOP_NONE;
+    internal = mts_internal_trace(&env->extensions, w->arena, &error);
+    if (error)
+        w->error = error;
+    revisit = mts_revisit_of(&query, w->arrival_ms);
+    if (!revisit.visits || is_explained_by_histories(w, recipient, &revisit, &expansions))
+        return MTS_LOOP_NONE;
+    loop = query.from_other_md ? MTS_LOOP_EXTERNAL : MTS_LOOP_INTERNAL;
+    log_loop(w, loop);
     return loop;
 }

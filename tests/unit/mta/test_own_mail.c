@@ -130,6 +130,50 @@ static void an_altered_content_is_delivered_but_not_relayed(void **state)
     assert_counts(b, 1, 0, 0);
 }
 
+/* Jim's order for Eva comes back through Paris with a converted content. That connector allows
+ * one more visit to our domain. */
+static struct slice converted_on_a_round(struct bench *b)
+{
+    const struct letter order = {
+        .originator = JIM, .recipients = {EVA}, .report = MTS_NON_DELIVERY_REPORT};
+    const struct ber_list foreign =
+        bench_decode(b, bench_foreign(b, &order, ORDER))->message.envelope.trace;
+    struct mts_trace_element trace[2];
+    struct mts_apdu *apdu;
+    struct mts_envelope *env;
+
+    bench_change(b, TO_PARIS, "{\"own-domain-beyond\": true}");
+    bench_submit(b, &order, ORDER);
+    apdu = bench_decode(b, bench_changed(b, bench_send(b, TO_BERLIN), ORDER, CONVERTED));
+    env = &apdu->message.envelope;
+    trace[0] = *BER_ITEM(env->trace, struct mts_trace_element, 0);
+    trace[1] = *BER_ITEM(foreign, struct mts_trace_element, 0);
+    env->trace = (struct ber_list){.items = trace, .count = 2};
+    apdu->raw = apdu->message.raw = env->raw = SLICE_NONE;
+    return bench_encoded(b, &ber_type_mts_apdu, apdu);
+}
+
+static void a_loop_with_a_conversion_is_reported_as_a_loop(void **state)
+{
+    struct bench *b = *state;
+
+    assert_int_equal(bench_receive(b, TO_PARIS, converted_on_a_round(b)), X4_OK);
+    bench_assert_failed(bench_only_result(bench_entry(b, BOX_JIM, 0)), MTS_UNABLE_TO_TRANSFER,
+                        MTS_LOOP_DETECTED);
+    assert_true(bench_has_event(b, EVENT_LOOP_DETECTED));
+}
+
+static void a_list_that_alters_the_content_is_no_loop(void **state)
+{
+    struct bench *b = *state;
+    const struct slice apdu = bench_expanded_by(b, converted_on_a_round(b), BOB, '9');
+
+    assert_int_equal(bench_receive(b, TO_PARIS, apdu), X4_OK);
+    assert_true(bench_has_event(b, EVENT_DELIVERY_FAILED));
+    assert_false(bench_has_event(b, EVENT_LOOP_DETECTED));
+    assert_int_equal(bench_queued(b, TO_BERLIN), 0);
+}
+
 static void pass_days(struct bench *b, int days)
 {
     for (int day = 0; day < days; day++)
@@ -348,6 +392,8 @@ int main(void)
         TEST(a_seen_identifier_proves_nothing),
         TEST(nor_does_the_forgers_own_tracking_record),
         TEST(an_altered_content_is_delivered_but_not_relayed),
+        TEST(a_loop_with_a_conversion_is_reported_as_a_loop),
+        TEST(a_list_that_alters_the_content_is_no_loop),
         TEST(the_content_is_known_as_long_as_the_message_is_tracked),
         TEST(a_tracked_message_without_marks_is_relayed),
         cmocka_unit_test(a_content_that_we_have_converted_is_relayed),
