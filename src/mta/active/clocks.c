@@ -196,12 +196,34 @@ static bool may_adopt_jump(const struct mta *mta)
     return c->answered_at >= due_at && mta_all_nodes_lived_at(mta, due_at);
 }
 
+/* The nodes do not adopt a jump at the same moment. So another node may have stamped mail with a
+ * time that is withdrawn before we have adopted it, and our guard must see that time too. A shorter
+ * episode is no jump: the nodes were still publishing their skews. */
+static void withdraw_pending_jump(struct mta *mta)
+{
+    const struct mta_cluster *c = mta->cluster;
+    const int64_t current_ms = mta->clock->cluster_offset_ms;
+
+    if (c->answered_at - c->pending_since < DISAGREEMENT_MS / 2)
+        return;
+    mta->clock->cluster_offset_ms = c->pending_offset_ms;
+    mta_clock(mta);
+    mta->clock->cluster_offset_ms = current_ms;
+    mta_clock(mta);
+}
+
 static void review_cluster_time(struct mta *mta, int64_t offset_ms)
 {
     struct mta_cluster *c = mta->cluster;
     struct mta_clock *clock = mta->clock;
     const bool is_jump = !mta_clocks_match(offset_ms, clock->cluster_offset_ms);
+    const bool is_pending = clock->is_changing && mta_clocks_match(offset_ms, c->pending_offset_ms);
 
+    if (clock->is_changing && !is_pending)
+        withdraw_pending_jump(mta);
+    if (!is_pending)
+        c->pending_since = c->answered_at;
+    c->pending_offset_ms = offset_ms;
     clock->is_changing = is_jump && !may_adopt_jump(mta);
     if (clock->is_changing)
         return;

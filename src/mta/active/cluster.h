@@ -56,6 +56,8 @@ struct mta_cluster {
     int64_t published_skew_ms; /* follows skew_ms, without its noise */
     int64_t agreed_at;         /* when it last agreed with the other nodes */
     int64_t time_confirmed_at; /* when the cluster time last needed no change */
+    int64_t pending_offset_ms; /* of the cluster time, while a jump waits to be adopted */
+    int64_t pending_since;
     bool has_agreed;
     bool is_clock_wrong;
     bool is_skew_logged;
