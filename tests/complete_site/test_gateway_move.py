@@ -37,6 +37,12 @@ def for_each_gateway(script):
     return ''.join(dict.fromkeys(lines))
 
 
+def are_gateways_served(host):
+    """x400d accepts their status reports only when those from a dead host are overdue."""
+    gateways = (host.get('/v1/gateways') or {'items': []})['items']
+    return {(gateway.get('source'), gateway.get('node')) for gateway in gateways} == {('told', host.name)}
+
+
 def restore_on(site, old, new, archive):
     mta = 'cat /etc/x400d/node.yaml; systemctl show -p MainPID x400d'
     before = new.shell(mta)
@@ -44,6 +50,7 @@ def restore_on(site, old, new, archive):
     commands = guide.block(PAGE, '2. ').replace('192.0.2.2', new.address)
     print(new.shell(for_each_gateway(commands.replace(r'192\.0\.2\.1', re.escape(old.address)))))
     assert new.shell(mta) == before
+    wait_for(lambda: are_gateways_served(new), 'x400d serves the restored gateways', PATIENCE, every=1)
     new.shell(f'systemctl enable --now postfix\n{services.JOIN_POSTFIX}')
     site.service_address = new.address
     for name in site.aftn_gateways().values():

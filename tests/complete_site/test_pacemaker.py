@@ -26,6 +26,8 @@ def site_fixture(tmp_path):
 
 
 def exchange(site):
+    # Pacemaker may report Postfix as started before it listens.
+    site.service_host().wait_until('ss -Hltn sport = 25')
     entries = site.traffic.send_round()
     site.traffic.check()
     assert [entry.path for entry in entries if not entry.arrivals] == []
