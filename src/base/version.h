@@ -3,8 +3,8 @@
  * because every new commit would then relink all the tests. */
 #pragma once
 
-/* Returns the version, such as "0.4.0". Many commits share a development version, so the commit is
- * appended to it when it is known: "0.5.0~dev+g146c558b". */
+/* Returns the version, such as "1.2.0". Many commits share a development version, so the commit is
+ * appended to it when it is known: "1.3.0~dev+g146c558b". */
 const char *version_text(void);
-/* Prints one line of two words, such as "x400d 0.4.0". */
+/* Prints one line of two words, such as "x400d 1.2.0". */
 void version_print(const char *program);

@@ -65,7 +65,7 @@ static bool find_copies(struct conversion *c, enum direction went, struct slice 
         if (!find_recipient(*copies, word).recipient)
             mtcu_miss_subject(c, went, origin);
     }
-    /* The subject may have another priority, or may have been stored by release 0.4 or earlier. */
+    /* The subject may not have been stored as a distress message. */
     if (went == DISTRESS_TO_AFTN && copies->count == 0)
         *copies = mtcu_recall(c, TO_AFTN, origin);
     is_unique = copies->count > 0 && copies->count < MTCU_RECALL_MAX;

@@ -13,7 +13,7 @@ enum {
     LEAVING_POLL_MS = 50,
     FROZEN_MS = 40 * SECOND_MS, /* more than a failover of the database takes */
     ADDRESSES_MAX = 1024 * 1024,
-    FOR_DISTRESS = 1, /* for STORE_NOTIFY_CALLED; 0.3 ignores it and connects less often */
+    FOR_DISTRESS = 1, /* for STORE_NOTIFY_CALLED */
 };
 
 enum mta_associations x400_open_associations(void *connector)

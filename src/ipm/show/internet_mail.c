@@ -435,8 +435,8 @@ static enum charset find_rendition(const struct ipm_opened *message, size_t i, c
     return set;
 }
 
-/* Recognises the text of a mail as release 0.2 stored it: a file text.txt without a Content-Type,
- * and with no text part before it if much would have been lost there. */
+/* Mailboxes and archives may still hold Internet mail whose text is a file text.txt without a
+ * Content-Type, and with no text part before it if much would have been lost there. */
 static bool is_unlabelled_letter(const struct ipm_opened *message, size_t i)
 {
     const struct ipm_opened_part *file = &message->parts[i];

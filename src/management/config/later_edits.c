@@ -25,7 +25,7 @@ void later_edits_free(struct later_edits *edits)
     revision_reader_free(&edits->reader);
 }
 
-/* A record of release 0.2 does not say by what means it was made, and is passed over too. */
+/* A record without "by-file" may come from a file, and is passed over too. */
 static int read_revision(struct later_edits *edits)
 {
     struct admin_difference d = {.changes = NULL};

@@ -112,7 +112,7 @@ static json_t *first_changes(const json_t *part, const char *dn)
     return changes;
 }
 
-/* Release 0.2 keeps fewer parts than we do, so one that should be there may have been deleted. */
+/* The parts of an old revision may have been deleted under a lower limit than the present one. */
 static int read_part_if_kept(struct reader *r)
 {
     const int error = revision_read_part(&r->revisions, &r->difference);

@@ -26,7 +26,7 @@ enum {
     GROUPS_AT_ONCE = EVENT_BATCH_MAX - CONTROL_ROWS_AT_ONCE,
     EXPIRY_CHECK_MS = 3600 * 1000,
     /* If the store knows at the start that the database has lost commits, we wait this long for the
-     * alert about that. The alert never comes if a node of release 0.2.0 has acknowledged it. */
+     * alert about that. The limit keeps a missing alert from blocking the others. */
     LOSS_AWAITED_MS = 30 * 1000,
 };
 

@@ -39,8 +39,8 @@ enum series_column {
     SERIES_DELIVERED,
     SERIES_NON_DELIVERED,
     SERIES_DISK_FREE,
-    /* The remaining columns apply only to connectors (struct mta_traffic). Release 0.3 did not
-     * record them. */
+    /* The remaining columns apply only to connectors (struct mta_traffic). A stored row may
+     * end before any of them, so add new columns at the end. */
     SERIES_OCTETS_IN = SERIES_DISK_FREE + SERIES_LEVEL,
     SERIES_OCTETS_OUT,
     SERIES_FAILURES_IN,
@@ -49,8 +49,8 @@ enum series_column {
     SERIES_RETURNED,
     SERIES_DELAY_MS,
     SERIES_LONGEST_DELAY_MS, /* a maximum, while the others are sums */
-    SERIES_BOUNCED,          /* since release 0.5, and for the whole MTA since 0.9 */
-    /* Messages by priority, since release 0.6. */
+    SERIES_BOUNCED,          /* also for the whole MTA */
+    /* Messages by priority. */
     SERIES_URGENT_IN,
     SERIES_NORMAL_IN,
     SERIES_NON_URGENT_IN,

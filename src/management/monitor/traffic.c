@@ -69,7 +69,7 @@ static void add_row(struct traffic *t, struct partner *p, int64_t day, const jso
     if (hour < 0 || hour >= t->hours)
         return;
     series_row_add(&p->sum, &row);
-    /* Rows recorded by release 0.3 have message counts, but no sizes or delays. */
+    /* Statistics are kept for years, and the oldest rows may have no sizes or delays. */
     if (messages && !columns[SERIES_OCTETS_IN] && !columns[SERIES_OCTETS_OUT])
         p->is_partial = true;
     if (columns[SERIES_OCTETS_OUT])

@@ -240,7 +240,7 @@ int control_object_describe(const struct store_object *object, int64_t now_ms, j
         json_object_set_new(out, "arrival-ms", json_integer((json_int_t)object->arrival_ms));
         json_object_set_new(out, "content-length", json_integer((json_int_t)object->content_len));
         json_object_set_new(out, "source", control_text(object->source));
-        json_object_set_new(out, "from", control_text(object->source)); /* name in release 0.1.0 */
+        json_object_set_new(out, "from", control_text(object->source)); /* a documented synonym */
     }
     arena_free(&arena);
     *json = out;

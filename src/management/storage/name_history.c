@@ -43,7 +43,7 @@ void name_history_record(struct store_txn *txn, const struct admin_change *chang
                            (json_int_t)(is_removed ? revision : change->reverts)));
 }
 
-/* Notes written by release 0.3 have the DN only in their key, in lower case. */
+/* A note without "dn" has the DN only in its key, in lower case. */
 static bool add_if_connector(void *dns, const struct store_note *note)
 {
     char key[KEY_MAX], *end;

@@ -371,7 +371,7 @@ static void add_arrival(struct tracked_message *m, const struct store_track *t,
     json_object_set_new(m->json, "time-ms", json_integer((json_int_t)t->time_ms));
     for (size_t i = 0; i < sizeof(copied) / sizeof(copied[0]); i++)
         json_object_set(m->json, copied[i], json_object_get(detail, copied[i]));
-    json_object_set(m->json, "source", json_object_get(detail, "from")); /* name in release 0.1.0 */
+    json_object_set(m->json, "source", json_object_get(detail, "from"));
     json_object_set(m->json, "subject-mts-id", json_object_get(detail, "subject"));
 }
 

@@ -9,7 +9,7 @@
 /* This layout is a stored format. 0 means that the item is a report, or was stored by a release
  * without rules. */
 enum { KNOWN = 1, DOWNGRADE_SHIFT = 1, DOWNGRADE_MASK = 3, FORMS_SHIFT = 3, SETS_SHIFT = 8 };
-/* The items of release 0.2 lack this bit; see send/migration.c. */
+/* An item without this bit is converted at startup; see send/migration.c. */
 enum { SECOND_EDITION = 1 << 30 };
 enum {
     SETS_MASK = 0xffff,

@@ -12,9 +12,9 @@
 #define TOPIC      SLICE_LIT("peer")
 #define TEST_TOPIC SLICE_LIT("peer-test")
 
-/* The lowest bits of a packed profile are its traits. Release 0.3 also stored guesses, which lack
- * PACKED_SHOWN and use bits up to 39. It also treated explicit tags in relayed mail as proof, so
- * explicit tags count only if PACKED_WRITTEN is set. */
+/* The lowest bits of a packed profile are its traits. A stored profile without PACKED_SHOWN is a
+ * guess, and may use bits up to 39. Explicit tags count only with PACKED_WRITTEN, because without
+ * it they may have been seen in mail that the peer only relayed. */
 enum { PACKED_SHOWN = 1 << 5 };
 #define PACKED_WRITTEN (INT64_C(1) << 40)
 

@@ -39,8 +39,7 @@ enum {
     MTA_TRAIT_ELSEWHERE = 1 << 2,
     MTA_TRAIT_HEARD = 1 << 3,
     /* The peer has not shown that it can decode extensions in any form. This bit is set only in
-     * items, and only since release 0.5, so an older item is resent in the form of its first copy.
-     * Release 0.3 used bit 4. */
+     * items. Do not use bit 4, which stored items may have with another meaning. */
     MTA_TRAIT_UNPROVED = 1 << 5,
     /* Nor was the encoding configured. If the operator configures it while the peer may have the
      * copy, this bit keeps further extensions out of the repeated copy. */

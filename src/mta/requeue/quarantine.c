@@ -10,8 +10,8 @@
 #include "mta/work/distress.h"
 #include "p1/p1_in.h"
 
-/* Finds the envelope. A complete APDU is in its stored form. An incomplete one, and everything that
- * version 0.1 put in quarantine, is stored as received, up to the content. */
+/* Finds the envelope. An APDU in quarantine is either in its stored form, or as it was received, up
+ * to the content. An incomplete APDU always has the second form. */
 static int find_envelope(struct slice kept, uint64_t content_len, struct arena *arena,
                          struct slice *stored, bool *whole)
 {

@@ -12,8 +12,7 @@ enum { MTA_TRACKED_NAMES = 100 }; /* maximum recipients per tracking record */
 
 /* Only those who may read contents may see the excerpt. So it is hidden in the JSON detail as a
  * first member "kind". Every arrival has a real member of that name, and a JSON parser keeps only
- * the last of two. Thus no code that shows a detail can show the excerpt, not even a node of
- * release 0.2.0 that shares the database. */
+ * the last of two. Thus no code that shows a detail can show the excerpt. */
 #define MTA_EXCERPT_OPENING "{\"kind\":\"="
 
 /* Writes a record about an object. Takes ownership of detail, which may be NULL. */

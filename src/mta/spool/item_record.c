@@ -29,7 +29,7 @@ static const struct ber_field setbacks_fields[] = {
               BER_CONTEXT(1), BER_DEFAULT, 0),
     BER_FIELD("breaks", struct mta_setbacks, breaks, &ber_type_integer, BER_CONTEXT(2), BER_DEFAULT,
               0),
-    /* Release 0.3 has stored [3] and [4]. They are skipped, like all unknown members. */
+    /* Do not use [3] and [4], which stored items may have. Unknown members are skipped. */
     BER_END,
 };
 static BER_STRUCT_TYPE(setbacks_type, "Setbacks", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_setbacks,

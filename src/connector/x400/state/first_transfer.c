@@ -36,7 +36,7 @@ void x400_first_transfer_note_bind(const struct x400_assoc *a)
 
     if (first->changed_ms)
         return;
-    /* Releases up to 0.5 did not record this flow, so their partners are assumed to work. */
+    /* A partner that has connected before this flow was recorded is assumed to work. */
     if (has_connected)
         x400_first_transfer_note_mail(a);
     else

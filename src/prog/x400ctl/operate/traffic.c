@@ -64,7 +64,7 @@ static const struct column tables[][9] = {
      {"non-urgent-out", ">NON-URGENT", table_add_member}},
 };
 
-/* Scripts rely on the piped layout of release 0.5, which ends with the peak hour. */
+/* Scripts rely on the piped layout, which ends with the peak hour. */
 enum { PIPED_TABLES = 3 };
 
 static void show_tables(const json_t *traffic)

@@ -81,8 +81,8 @@ static void put_without_quotations(const struct bundle *bundle, struct slice tex
     put_without_rejected(bundle, slice_from(text, end), out);
 }
 
-/* Release 0.5.0 logged a notify-command with its arguments, and without quotation marks. Returns
- * the offset of the arguments, or the length of the text. */
+/* A stored event may have a notify-command with its arguments, and without quotation marks.
+ * Returns the offset of the arguments, or the length of the text. */
 static size_t find_command_arguments(struct slice text)
 {
     const struct slice lead = SLICE_LIT("notify-command: cannot run ");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* In releases 0.6 to 0.8, a gateway without default-kind recorded its first addresses, and asked
+/* Up to release 0.8, a gateway without default-kind recorded its first addresses, and asked
  * the broker for a kind only for addresses that were added later. The upgrade gives such a gateway
  * default-kind=unspecified, but only this record shows which addresses had a kind. A broker could
  * discard their mail if they lost it, so an existing record still applies. No new one is made. */

@@ -4,7 +4,7 @@
  * the report and the notice.
  *
  * x400d normally sends a separate APDU for each target. An APDU can still have several targets,
- * after a change of the settings or from x400d 0.5. P1 can only defer it for all its recipients. So
+ * after a change of the settings. P1 can only defer it for all its recipients. So
  * if one target fails, the recipients at the other targets are recorded as settled
  * (gateway/state/progress.h), and are skipped when the MTA sends the APDU again. */
 #include "gateway/core/observations.h"
