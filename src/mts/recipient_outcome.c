@@ -2,6 +2,7 @@
 /* Assigns each report to its recipients, and then weighs the evidence (recipient_outcome.h). */
 #include "mts/recipient_outcome.h"
 
+#include "base/bisect.h"
 #include "base/compare.h"
 #include "base/error.h"
 #include "base/limits.h"
@@ -89,20 +90,13 @@ static void sort_index(struct index *index)
  * text, or NULL. */
 static const struct entry *find_entry(const struct index *index, struct entry wanted)
 {
-    size_t low = 0, high = index->count;
+    const size_t at =
+        bisect(&wanted, index->entries, index->count, sizeof(wanted), compare_entries);
     const struct entry *found;
 
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-
-        if (compare_entries(&index->entries[middle], &wanted) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    if (low == index->count)
+    if (at == index->count)
         return NULL;
-    found = &index->entries[low];
+    found = &index->entries[at];
     return found->number == wanted.number && strcmp(found->key, wanted.key) == 0 ? found : NULL;
 }
 

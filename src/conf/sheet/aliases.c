@@ -2,6 +2,8 @@
 /* Builds the index of a gateway's aliases by recipient and by Internet address (aliases.h). */
 #include "conf/sheet/aliases.h"
 
+#include "base/bisect.h"
+#include "base/compare.h"
 #include "base/error.h"
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/parties.h"
@@ -78,19 +80,17 @@ void sheet_aliases_free(struct sheet_aliases *index)
     free(index->by_address);
 }
 
+static int compare_with_owner(const void *alias, const void *owner)
+{
+    return COMPARE((uintptr_t)((const struct sheet_alias *)alias)->owner, (uintptr_t)owner);
+}
+
 const struct sheet_alias *sheet_aliases_of(const struct sheet_aliases *index,
                                            const struct conf_object *owner, size_t *count)
 {
-    size_t low = 0, high = index->count;
+    const size_t low =
+        bisect(owner, index->by_owner, index->count, sizeof(*index->by_owner), compare_with_owner);
 
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-
-        if ((uintptr_t)index->by_owner[middle].owner < (uintptr_t)owner)
-            low = middle + 1;
-        else
-            high = middle;
-    }
     for (*count = 0;
          owner && low + *count < index->count && index->by_owner[low + *count].owner == owner;)
         ++*count;

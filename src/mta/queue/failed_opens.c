@@ -6,6 +6,8 @@
  * it only delays the return of a message. */
 #include "mta/queue/failed_opens.h"
 
+#include "base/bisect.h"
+#include "base/compare.h"
 #include "base/json.h"
 #include "mta/config/config.h"
 #include "mta/core/notes.h"
@@ -31,17 +33,9 @@ void mta_failed_opens_free(struct mta_failed_opens *f)
 
 static size_t first_after(const struct mta_failed_opens *f, int64_t wall_ms)
 {
-    size_t low = 0, high = f->count;
+    const int64_t later_ms = wall_ms + 1;
 
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-
-        if (f->list[middle].at_ms <= wall_ms)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return bisect(&later_ms, f->list, f->count, sizeof(*f->list), compare_int64);
 }
 
 unsigned mta_failed_opens_since(const struct mta_queue *q, int64_t wall_ms)

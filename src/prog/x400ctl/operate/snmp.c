@@ -6,6 +6,7 @@
 
 #include "api/client/client.h"
 #include "base/alert_policy.h"
+#include "base/bisect.h"
 #include "base/hash.h"
 #include "base/units.h"
 #include "base/words.h"
@@ -195,22 +196,16 @@ static void refresh(const struct ctl *ctl, struct view *v)
 /* Returns the next OID in the same MIB, or "" at its end. snmpd queries the two MIBs separately. */
 static const char *next_oid(const struct view *v, const char *oid)
 {
-    size_t low = 0;
-    size_t high = json_object_size(v->values);
+    size_t at;
 
     if (!v->oids)
         return "";
-    while (low < high) {
-        const size_t middle = (low + high) / 2;
-
-        if (strverscmp(v->oids[middle], oid) <= 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    if (!v->oids[low] || strncmp(v->oids[low], oid, strlen(MIB_2 "27")) != 0)
+    at = bisect(&oid, v->oids, json_object_size(v->values), sizeof(*v->oids), compare_oids);
+    if (v->oids[at] && compare_oids(&v->oids[at], &oid) == 0)
+        at++;
+    if (!v->oids[at] || strncmp(v->oids[at], oid, strlen(MIB_2 "27")) != 0)
         return "";
-    return v->oids[low];
+    return v->oids[at];
 }
 
 /* Counters and ticks wrap at 32 bits, while integers and gauges saturate (RFC 2578, 7.1). */
