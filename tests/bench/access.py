@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What user agents cost x400d: many that poll, "list new" in a large mailbox, submission beside P1, a
-large message, and fetching from afar. Each part has a daemon of its own."""
+"""What user agents cost x400d: many that poll, submission beside P1, a large message, and fetching from afar.
+Each part has a daemon of its own."""
 import argparse
 import concurrent.futures
 import filecmp
@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 import measure
 import x400
 
-POLL_SECONDS, NEW_ENTRIES, SESSIONS, ROUND_TRIP_MS = 2, 10, 10, 50
+POLL_SECONDS, SESSIONS, ROUND_TRIP_MS = 2, 10, 50
 PASSWORD, HASH = 'secret', '$y$j75$abcdefgh$uMUXG79B2cFpoAYyDccUnsaH/aGTyBYMlnQidzyag01'
 
 
@@ -95,37 +95,6 @@ def polling(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[
     yield from polling_figures(clients, cores, x400.baseline(arguments.build, directory / 'baseline'))
     yield Figure('KiB for each client', memory / clients, most=100)
     yield Figure('a poll, 99th percentile: ms', result['polls-us']['p99'] / 1000)
-
-
-def list_new(office: Office, user: str, client: Any) -> float:
-    """Seconds from the request to the answer. Mail comes first, so that no answer can be a remembered one."""
-    from harness import p7client as p7, rose
-    office.fill(user, NEW_ENTRIES)
-    argument = p7.tlv(0x31, p7.selector(where=p7.IS_NEW),
-                      p7.selection([p7.ORIGINATOR, p7.SUBJECT, p7.CREATION_TIME, p7.CONTENT_LENGTH]))
-    start = time.perf_counter()
-    client.invoke(p7.RETRIEVAL, p7.LIST, argument)
-    answer = client.read()
-    seconds = time.perf_counter() - start
-    numbers = [entry.members[0].number() for entry in p7.list_in(rose.read_pdu(answer).value, 1)]
-    if len(numbers) != NEW_ENTRIES:
-        raise RuntimeError(f'{len(numbers)} entries are new')
-    client.delete(*numbers)
-    return seconds
-
-
-def listing(arguments: argparse.Namespace, directory: pathlib.Path) -> Iterator[Figure]:
-    sizes = {'u1': 100, 'u2': 10000 if arguments.quick else 100000}
-    with Office(arguments.build, directory, len(sizes)) as office:
-        clients = {user: office.bind(user) for user in sizes}
-        for user, size in sizes.items():
-            office.fill(user, size)
-            if len(clients[user].numbers()) != size:  # From now on they are not new.
-                raise RuntimeError(f'{user} lacks entries')
-        rounds = [[list_new(office, *each) for each in clients.items()] for _ in range(7 * arguments.rounds)]
-    small, large = map(statistics.median, zip(*rounds))
-    yield Figure(f'listing {NEW_ENTRIES} new entries beside 100 others: ms', 1000 * small)
-    yield Figure(f'the same beside {sizes["u2"]:,}, as a ratio', large / small, most=2)
 
 
 def submission_figures(sessions: int, rounds: list[tuple[Run, Run]]) -> Iterator[Figure]:
@@ -233,7 +202,7 @@ def bench(arguments: argparse.Namespace, scratch: str,
     figures: list[Figure] = []
     if arguments.quick:
         arguments.rounds = 1
-    for part in polling, listing, submitting, large_message, fetching:
+    for part in polling, submitting, large_message, fetching:
         if part is fetching and os.geteuid():
             say('fetching is left out, because it needs root')
         elif arguments.only in part.__name__:

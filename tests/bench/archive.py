@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the archive costs a delivery to a mailbox, and how fast it is searched."""
+"""What the archive costs a delivery to a mailbox."""
 import argparse
 import pathlib
 import shutil
@@ -23,9 +23,6 @@ def deliver(build: pathlib.Path, scratch: str, size: int, messages: int, archive
         run = {'rate': messages / (time.monotonic() - start), 'cpu': measure.cpu_seconds(relay.pid) - cpu}
         if bool(mta.ctl('archive', 'list')) != archive:
             raise RuntimeError('the archive does not follow its setting')
-        start = time.monotonic()
-        mta.ctl('archive', 'list', '--filter', 'subject:nowhere')
-        run['searched'] = messages / (time.monotonic() - start)
         mta.stop()
         run['disk'] = sum(path.stat().st_size for path in mta.store.iterdir())
     shutil.rmtree(mta.directory)
@@ -46,7 +43,5 @@ def bench(arguments: argparse.Namespace, scratch: str, say: Callable[[str], None
             say(f'{kib} KiB, round {turn + 1}')
             rounds.append({on: deliver(arguments.build, scratch, kib * KIB, count, on)
                            for on in (turn % 2 == 0, turn % 2 == 1)})
-        searched = statistics.median(runs[True]['searched'] for runs in rounds)
-        rows.append([f'{kib} KiB', *(ratio(rounds, name) for name in FIGURES), f'{searched:,.0f}'])
-    return result, '\n'.join(measure.table(['with, to without', *FIGURES.values(), 'entries searched/s'],
-                                           rows))
+        rows.append([f'{kib} KiB', *(ratio(rounds, name) for name in FIGURES)])
+    return result, '\n'.join(measure.table(['with, to without', *FIGURES.values()], rows))

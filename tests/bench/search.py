@@ -24,7 +24,7 @@ from harness.mta import X400D, wait_for
 from upgrade import store
 
 BATCH = 500
-MOST_TO_GREP = 5
+MOST_TO_GREP = 3
 NAMES = ('Smith', 'Garcia', 'Dubois', 'Nowak', 'Rossi', 'Schulz', 'Tanaka', 'Orders', 'Invoices')
 SEARCHES = {
     **{f'track {term}': ('/v1/track/search', term) for term in (

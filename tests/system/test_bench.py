@@ -3,6 +3,7 @@
 figures."""
 import argparse
 import json
+import math
 import multiprocessing
 import os
 import pathlib
@@ -27,6 +28,7 @@ import configuration_changes  # noqa: E402
 import database  # noqa: E402
 import engines  # noqa: E402
 import folders  # noqa: E402
+import interfaces  # noqa: E402
 import links  # noqa: E402
 import measure  # noqa: E402
 import postfix  # noqa: E402
@@ -114,6 +116,58 @@ def test_applications(monkeypatch):
     with tempfile.TemporaryDirectory() as scratch:  # tmp_path is too long for a control socket.
         figures = applications.bench(arguments, scratch, heard([]))[0]['figures']
     assert len(figures) == 6 and all(value > 0 for value in figures.values())
+
+
+def run_interfaces(monkeypatch, only):
+    """Both sites are tiny, and nothing is measured twice."""
+    scale = interfaces.Scale(people=200, connectors=1, messages=10, queued=2, team_mail=1, history=1,
+                             partners=1)
+    monkeypatch.setattr(interfaces, 'QUICK', interfaces.Plan(scale, rounds=1, count=1))
+    monkeypatch.setattr(interfaces, 'FACTOR', 1)
+    monkeypatch.setattr(interfaces.report, 'MOST_GROWTH', math.inf)
+    sizes_for_a_test = {'PAUSE': 0, 'ATTACHMENT': 100, 'DOWNLOAD': 100, 'FEW_PARTS': 1, 'DELETIONS': 3}
+    for name, value in sizes_for_a_test.items():
+        monkeypatch.setattr(interfaces.targets, name, value)
+    with tempfile.TemporaryDirectory() as scratch:  # tmp_path is too long for a control socket.
+        return interfaces.bench(argparse.Namespace(quick=True, only=only, seed=2), scratch, heard([]))
+
+
+def check_costs_of_sending(result, interface_count):
+    costs = [cost for name, costs in result['costs'].items() if name.startswith('send (')
+             for cost in costs.values()]
+    assert len(costs) == 3 * interface_count
+    assert all(cost['cpu'] > 0 and cost['flushes'] >= 1 for cost in costs)
+
+
+def test_one_of_the_interfaces(monkeypatch):
+    result, _ = run_interfaces(monkeypatch, 'send (mail API)')
+    check_costs_of_sending(result, 1)
+
+
+def test_all_interfaces(monkeypatch):
+    result, text = run_interfaces(monkeypatch, '')
+    check_costs_of_sending(result, 10)
+    assert len(result['costs']) == len(interfaces.OPERATIONS) and len(result['targets']) == 8
+    assert text.index('worst ratios') < text.index('| target') < text.index('ms of CPU;')
+
+
+@pytest.mark.parametrize('large_cpu, missed', [(1.5, []), (1.6, [interfaces.report.GROWTH])])
+def test_interfaces_prints_the_worst_ratio_first(large_cpu, missed):
+    def measured(name, interface, scope, *cpu):
+        columns = interfaces.USUAL, interfaces.LARGE_SITE, interfaces.LARGE_MESSAGE
+        return {interfaces.Operation(name, interface, interfaces.Scope[scope], None):
+                {column: interfaces.Cost(one, 1) for column, one in zip(columns, cpu)}}
+
+    costs = (measured('send', 'P3', 'MESSAGE', 1, large_cpu, 2) | measured('export', 'x400ctl', 'SITE', 1, 30)
+             | measured('send', 'LMTP', 'MESSAGE', 2, 2, 40))
+    rate = interfaces.report.Target('rate', 0.3, 0.25, is_minimum=True)
+    result, _ = interfaces.report.summary(costs, [], [rate])
+    assert [(ratio['what'], ratio['cpu']) for ratio in result['ratios'][:4]] == [
+        ('send (LMTP): to P3, large message', 20),
+        ('export (x400ctl): for each object, large site to usual', 3),
+        ('send (LMTP): for each byte, large message to usual', 2),
+        ('send (P3): large site, to usual', large_cpu)]
+    assert result['missed'] == missed and rate._replace(value=0.2).is_missed()
 
 
 def test_sheets(monkeypatch, tmp_path):

@@ -7,6 +7,7 @@ import measure
 
 from .meter import Cost
 from .operations import Operation, Scope
+from .sites import AFTN
 
 FACTOR = 10
 MOST_GROWTH = 1.5
@@ -60,13 +61,14 @@ def unit_costs(costs: Costs) -> Iterator[Ratio]:
                            cost[USUAL].times(FACTOR))
         if operation.scope is Scope.MESSAGE:
             yield Ratio.of(f'{operation}: for each byte, large message to usual', cost[LARGE_MESSAGE],
-                           cost[USUAL].times(FACTOR))
+                           cost[LARGE_SITE].times(FACTOR))
 
 
 def interface_gaps(costs: Costs) -> Iterator[Ratio]:
     """Each interface has one ratio for an operation, at the message size where its gap is wider."""
     def gap(operation: Operation, size: str) -> Ratio:
-        rivals = [other for other in costs if other.name == operation.name and size in costs[other]]
+        rivals = [operation, *(other for other in costs if other.name == operation.name
+                               and other.interface != AFTN)]  # Its messages are much shorter.
         cheapest = min(rivals, key=lambda other: costs[other][size].cpu)
         return Ratio.of(f'{operation}: to {cheapest.interface}' + (f', {size}' if size != USUAL else ''),
                         costs[operation][size], costs[cheapest][size])

@@ -19,7 +19,7 @@ ALL_THREE = CTL, CONSOLE, API
 
 
 class Request(NamedTuple):
-    words: list | None
+    words: list
     console: tuple
     api: tuple = ()
     typed: bytes | None = None  # the standard input of x400ctl
@@ -258,7 +258,8 @@ def show_person(_: Site, person: Person) -> Request:
     return Request(['people', person.login], get(f'/api/v1/people{person.dn}'))
 
 
-@request('show a connector', nothing)
+# A connector's condition follows from the alerts of the whole MTA, which are evaluated for each request.
+@request('check the health of a connector', nothing, scope=Scope.SITE)
 def show_connector(site: Site, _: None) -> Request:
     return Request(['connector', 'show', 'to sink'],
                    get(f'/api/v1/connectors{site.here.connector(site.office.sink)}'))

@@ -2,7 +2,8 @@
 """A site that has been in use, with the guide's recommended settings and all its companion services.
 
 Alice sends. Bob's mailbox holds a tenth of the site's mail, and receives. Carol collects her mail at once,
-and EDI belongs to the drop folders. The other people are in teams of equal size."""
+and EDI belongs to the drop folders. The other people are in teams of equal size, of which only the first
+has mail."""
 import contextlib
 import functools
 import json
@@ -16,13 +17,13 @@ from typing import Any, NamedTuple
 import access
 import configuration_changes
 import search
-from harness import amhs, console, gateway, site, unix_http
+from harness import amhs, console, gateway, site
 from harness.aftn import GATEWAY, TcpCentre
 from harness.amc import TABLES
 from harness.circuit import channel_keys
 from harness.drop import SAFE, Drop
 from harness.mock_broker import MockBroker
-from harness.mta import BUILD, HANGS, Daemon, wait_for
+from harness.mta import BUILD, Daemon, wait_for
 from harness.steps import MailServer
 from harness.swim import BROKER_HOST
 
@@ -103,7 +104,7 @@ class Site(contextlib.ExitStack):
     # ---- x400d ----------------------------------------------------------------------------------
 
     def populate(self) -> None:
-        """The store is copied before the people are added, because the copy stands for a mail log."""
+        """The store is copied before most people are added, because the copy stands for a mail log."""
         objects = self.office.site['objects']
         objects[self.here.mailbox(BOB)] |= {'access': 'both', 'password-hash': access.HASH}
         objects[self.here.mailbox(TOWER)] = {'addresses': [amhs.address(TOWER)]}
@@ -111,29 +112,32 @@ class Site(contextlib.ExitStack):
         self.mta.write_site(self.office.site)
         with self.office:
             search.fill(self.office, self.scale.messages, self.draw)
+            self.add_teams(range(1))
+            self.load(self.first_team, self.scale.team_mail, '-c', 3)
+            self.ctl('connector', 'pause', self.here.connector(self.office.side))
+            self.load(self.office.side.user('bob'), self.scale.queued, '-c', 20)
             self.mta.stop()
         search.vary_subjects(self.mta.store / 'store.db')
         shutil.copy(self.mta.store / 'store.db', self.log_copy)
         with self.counting('mta'):
             self.mta.start()
-        self.add_objects()
-        self.ctl('connector', 'pause', self.here.connector(self.office.side))
-        self.load(self.office.side.user('bob'), self.scale.queued, '-c', 20)
-        self.load(self.first_team, self.scale.team_mail, '-c', 3)
-        self.set_quota(QUOTA)
-
-    def add_objects(self) -> None:
-        rows, lists = ['class,login,given name,surname,member of'], f'{self.here.base}/cn=Distribution Lists'
-        rows += (f'list,team{n}' for n in range(self.scale.people // TEAM))
-        for n in range(self.scale.people):
-            surname, team = f'{self.draw.choice(search.NAMES)}{n}', f'team{n // TEAM}'
-            rows.append(f',user{n},Pat,{surname},{team}')
-            self.people.append(Person(f'user{n}', f'Pat {surname}', team, f'{lists}/cn={team}',
-                                      self.here.mailbox(f'user{n}')))
-        self.ctl('import', '-', text_input='\n'.join(rows).encode())
-        del self.people[:TEAM]  # Their mail would make a change to one of them more expensive.
+        self.people = self.add_teams(range(1, self.scale.people // TEAM))
         self.draw.shuffle(self.people)
         self.apply(configuration_changes.objects(self.here, 'connectors', self.scale.connectors))
+        self.set_quota(QUOTA)
+
+    def add_teams(self, numbers: range) -> list[Person]:
+        rows, people = ['class,login,given name,surname,member of'], []
+        for number in numbers:
+            team = f'team{number}'
+            team_dn = f'{self.here.base}/cn=Distribution Lists/cn={team}'
+            rows.append(f'list,{team}')
+            for n in range(number * TEAM, (number + 1) * TEAM):
+                login, surname = f'user{n}', f'{self.draw.choice(search.NAMES)}{n}'
+                rows.append(f',{login},Pat,{surname},{team}')
+                people.append(Person(login, f'Pat {surname}', team, team_dn, self.here.mailbox(login)))
+        self.ctl('import', '-', text_input='\n'.join(rows).encode())
+        return people
 
     def ctl(self, *words: object, **options: Any) -> bytes:
         status, output, complaint = self.mta.run('--yes', *words, binary=True, **options)
@@ -148,11 +152,11 @@ class Site(contextlib.ExitStack):
         self.ctl('set', self.here.server, f'default-size-quota={size}')
 
     def get(self, path: str, **query: object) -> Any:
-        target = f'{urllib.parse.quote(path)}?{urllib.parse.urlencode(query)}'
-        answer = unix_http.exchange(self.mta.socket, 'GET', target, None, {}, HANGS)
-        if answer.status != 200:
-            raise RuntimeError(f'{target}: {answer.body}')
-        return answer.body
+        return search.get(self.office, path, query)
+
+    def delete_entries(self, mailbox: str, entries: list[dict]) -> None:
+        if entries:
+            self.ctl('mailbox', 'delete', mailbox, *(entry['id'] for entry in entries))
 
     def arrivals(self, mailbox: str) -> Callable[[], list[dict]]:
         """Returns a function that lists the entries that have arrived since this call."""

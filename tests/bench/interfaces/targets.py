@@ -132,7 +132,7 @@ def sending_rate(run: Run) -> Iterator[Ratio | Target]:
         expect(len(arrived()), each * CLIENTS, 'delivered messages')
         return meter.cost.times(1 / (each * CLIENTS))
 
-    site, each, recipient = run.usual, 2 * run.count, run.usual.here.user(BOB)
+    site, each, recipient = run.large, 2 * run.count, run.large.here.user(BOB)
     body = json.dumps({'to': [recipient], 'subject': 'Order', 'text': site.text(KIB)}).encode()
     tokens = [site.mta.ctl('token', 'create', f'sender{n}', ALICE)['token'] for n in range(CLIENTS)]
     p3, one, ten = run.alternate(with_p3, lambda: with_api(tokens[:1] * CLIENTS), lambda: with_api(tokens))
@@ -143,7 +143,7 @@ def sending_rate(run: Run) -> Iterator[Ratio | Target]:
 
 
 def deletion(run: Run) -> Iterator[Ratio | Target]:
-    site, meter = run.usual, run.usual.meter(CTL)
+    site, meter = run.large, run.large.meter(CTL)
     site.load(site.here.user(CAROL), DELETIONS, '-c', 10)
     with meter.timed():
         site.ctl('mailbox', 'delete', CAROL, '--filter', 'read:no')
@@ -174,10 +174,11 @@ def tracking_search(run: Run) -> Iterator[Ratio | Target]:
     worst = max(ratios, key=lambda ratio: ratio.elapsed)
     yield worst
     yield Target(f'the slowest tracking search among {run.large.scale.messages:,} messages, to grep',
-                 worst.elapsed, 3,
+                 worst.elapsed, search.MOST_TO_GREP,
                  f'{worst.what.rpartition(":")[0]}; grep takes {1000 * grep.elapsed:.0f} ms')
 
 
+# The tracking search is first, because the others add messages that grep would not have to read.
 COMPARISONS = {'tracking search': tracking_search, 'quota': quota, 'attachments': attachments,
                'kept connection': kept_connection, 'deletion by filter': deletion,
                'sending rate': sending_rate}

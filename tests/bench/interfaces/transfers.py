@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator
 from harness import amhs, apdu, crossing, gateway, p7client as p7, swim
 from harness.aftn import Message
 from harness.amqp import encoded
+from harness.tester import ipm
 
 from .operations import Batch, Scope, expect, operation
 from .sites import (AFTN, ALICE, BOB, CAROL, DROP, EDI, FROM_AMHS, LMTP, P1, P3, P7, SWIM, TEAM, TO_AMHS,
@@ -92,9 +93,11 @@ def new_entries(batch: Batch) -> Iterator[tuple[p7.P7Client, list[int]]]:
 
 @operation('log in', P3, P7, scope=Scope.OBJECT)
 def log_in(batch: Batch) -> None:
+    """P3 removes the mail that it delivers, so its user has an empty mailbox."""
+    user = BOB if batch.interface == P7 else CAROL
     with batch.meter.timed():
         for _ in range(batch.count):
-            batch.site.office.bind(BOB, batch.interface).close()
+            batch.site.office.bind(user, batch.interface).close()
 
 
 @operation('list a page of a mailbox', P7, scope=Scope.OBJECT)
@@ -104,13 +107,15 @@ def list_page(batch: Batch) -> None:
             client.list(p7.ORIGINATOR, p7.SUBJECT, p7.CREATION_TIME, p7.CONTENT_LENGTH, limit=PAGE)
 
 
-@operation('look for new mail', P7, scope=Scope.OBJECT)
-def poll(batch: Batch) -> None:
-    with batch.site.office.bind(BOB) as client:
-        client.numbers(where=p7.IS_NEW)  # From now on no entry is new.
-        with batch.meter.timed():
-            for _ in range(batch.count):
-                expect(client.numbers(where=p7.IS_NEW), [], 'new entries')
+@operation('list a new entry', P7, scope=Scope.OBJECT)
+def list_new(batch: Batch) -> None:
+    site = batch.site
+    with site.office.bind(BOB) as client, site.office.bind(ALICE, P3) as sender:
+        client.numbers(where=p7.IS_NEW)  # From now on they are not new.
+        for _ in range(batch.count):
+            sender.submit([site.here.user(BOB)], content=ipm(amhs.text_part(uuid.uuid4().hex)))
+            with batch.meter.timed():
+                expect(len(client.list(p7.ORIGINATOR, p7.SUBJECT, where=p7.IS_NEW)), 1, 'new entries')
 
 
 @operation('read', P7)
