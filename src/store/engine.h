@@ -337,4 +337,8 @@ struct engine_ops {
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
     int64_t (*capacity)(struct engine *engine);   /* may be NULL */
     int64_t (*used_space)(struct engine *engine); /* may be NULL */
+    /* These serve space.h, and may be 0 or NULL. review_space() returns true if upkeep is due. */
+    int64_t allocation_step;
+    int64_t (*stranded_space)(struct engine *engine);
+    bool (*review_space)(struct engine *engine, int64_t reserve, int64_t now_ms);
 };

@@ -333,7 +333,7 @@ int store_scan_notes(struct store *store, const struct store_note_range *range, 
  * NULL. Each call also tries to write again, so the error disappears with its cause. *error: as for
  * store_commit(). Valid until the next call of the store. */
 const char *store_write_fault(struct store *store, int *error);
-/* Free octets on the store's disk and within its files; INT64_MAX: unlimited. */
+/* Free octets on the store's disk, or below its database's limit; INT64_MAX: unlimited. */
 int64_t store_free_space(struct store *store);
 /* Full integrity check, for tools and tests; text says what is wrong. */
 int store_check(struct store *store, char *text, size_t size);

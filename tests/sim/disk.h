@@ -102,6 +102,7 @@ struct sim_disk_counts {
     uint64_t writes;
     uint64_t octets; /* written */
     uint64_t syncs;
+    uint64_t punches;
     uint64_t changes; /* as sim_disk_cut_after() counts them */
     uint64_t failed;  /* with EIO */
     uint64_t full;    /* with ENOSPC */

@@ -204,6 +204,19 @@ int medium_write(struct medium_file *file, struct slice from, int64_t at)
     return cut ? disk_cut_now(disk) : rc;
 }
 
+static void drop_blocks(struct medium_file *file, size_t first, size_t end)
+{
+    for (size_t i = first; i < end && i < file->block_count; i++) {
+        if (file->blocks[i].taken)
+            set_seen(file, &file->blocks[i], NULL);
+        if (!file->blocks[i].seen)
+            continue;
+        change_block(file, i, 0);
+        set_seen(file, &file->blocks[i], NULL);
+        file->blocks[i].dirty = (1u << MEDIUM_SECTORS) - 1;
+    }
+}
+
 /* What is cut off reads as zeros when the file grows again. */
 static void drop_from(struct medium_file *file, int64_t size)
 {
@@ -216,15 +229,7 @@ static void drop_from(struct medium_file *file, int64_t size)
 
         memset(octets + rest, 0, MEDIUM_BLOCK - rest);
     }
-    for (size_t i = first; i < file->block_count; i++) {
-        if (file->blocks[i].taken)
-            set_seen(file, &file->blocks[i], NULL);
-        if (!file->blocks[i].seen)
-            continue;
-        change_block(file, i, 0);
-        set_seen(file, &file->blocks[i], NULL);
-        file->blocks[i].dirty = (1u << MEDIUM_SECTORS) - 1;
-    }
+    drop_blocks(file, first, file->block_count);
 }
 
 int medium_truncate(struct medium_file *file, int64_t size)
@@ -238,6 +243,36 @@ int medium_truncate(struct medium_file *file, int64_t size)
         file->size = size;
     }
     return cut ? disk_cut_now(file->disk) : rc;
+}
+
+int medium_punch(struct medium_file *file, int64_t from, int64_t len)
+{
+    const bool cut = disk_is_cut_by(file->disk);
+    const int rc = disk_judge(file->disk, SIM_DISK_WRITE);
+    const int64_t done = rc < 0 ? len / 2 : len;
+
+    file->disk->counts.punches++;
+    drop_blocks(file, (size_t)(from / MEDIUM_BLOCK), (size_t)((from + done) / MEDIUM_BLOCK));
+    return cut ? disk_cut_now(file->disk) : rc;
+}
+
+static int64_t skip_blocks(const struct medium_file *file, int64_t at, bool with_data)
+{
+    for (; at < file->size; at += MEDIUM_BLOCK) {
+        const size_t i = (size_t)(at / MEDIUM_BLOCK);
+
+        if ((i < file->block_count && file->blocks[i].seen) != with_data)
+            return at;
+    }
+    return file->size;
+}
+
+int64_t medium_find_hole(const struct medium_file *file, int64_t from, int64_t *end)
+{
+    const int64_t start = skip_blocks(file, from, true);
+
+    *end = skip_blocks(file, start, false);
+    return start;
 }
 
 int medium_allocate(struct medium_file *file, int64_t from, int64_t len)

@@ -92,6 +92,9 @@ int medium_write(struct medium_file *file, struct slice from, int64_t at);
 int medium_truncate(struct medium_file *file, int64_t size);
 /* The file has these blocks from now on. */
 int medium_allocate(struct medium_file *file, int64_t from, int64_t len);
+/* As punch() and find_hole() of struct store_files, for whole blocks. */
+int medium_punch(struct medium_file *file, int64_t from, int64_t len);
+int64_t medium_find_hole(const struct medium_file *file, int64_t from, int64_t *end);
 int medium_sync(struct medium_file *file);
 /* The size of a file or 0 of a directory, or -ENOENT. */
 int64_t medium_size(struct sim_disk *disk, const char *path);

@@ -132,6 +132,20 @@ static int allocate_file(void *ctx, int file, int64_t from, int64_t len)
     return p->dead ? -EIO : medium_allocate(p->opened[file], from, len);
 }
 
+static int punch_file(void *ctx, int file, int64_t from, int64_t len)
+{
+    struct sim_process *p = ctx;
+
+    return p->dead ? -EIO : medium_punch(p->opened[file], from, len);
+}
+
+static int64_t find_hole(void *ctx, int file, int64_t from, int64_t *end)
+{
+    struct sim_process *p = ctx;
+
+    return p->dead ? -EIO : medium_find_hole(p->opened[file], from, end);
+}
+
 static int sync_file(void *ctx, int file)
 {
     struct sim_process *p = ctx;
@@ -154,6 +168,8 @@ static const struct store_files all_files = {
     .write = write_file,
     .truncate = truncate_file,
     .allocate = allocate_file,
+    .punch = punch_file,
+    .find_hole = find_hole,
     .sync = sync_file,
 };
 

@@ -69,7 +69,7 @@ def test_what_was_not_done_is_not_told(world, disk):
     """An order that the store cannot keep changes nothing, the log does not say that it did, and
     the reason given is the system's."""
     london, paris = Place('london'), Place('paris', country='FR')
-    own = disk('london', 'ext4')
+    own = disk('london', 'ext4', 32 * MIB)
     mta = world.mta(london, site(london, [paris]), prefix=own.prefix).start()
     sent = mta.send(london.user('ann'), [paris.user('bob')])
     [item] = mta.queue()
@@ -107,7 +107,7 @@ def take_spare_blocks(own):
 
 def test_spare_blocks_of_the_log_go_to_its_index(world, disk):
     london = Place('london')
-    own = disk('london', 'ext4')
+    own = disk('london', 'ext4', 32 * MIB)
     mta = world.mta(london, site(london), prefix=own.prefix).start()
     mta.restart()  # the first run has emptied the log, for the passwords of the seed
     mta.kill()
@@ -172,7 +172,7 @@ def test_queue_that_filled_the_disk_goes_out(world, disk, kind, end):
 def test_full_disk_is_no_signal(world, disk):
     """The log's index is mapped memory, and there are blocks for a part of its pages only."""
     london = Place('london')
-    own = disk('london', 'ext4')
+    own = disk('london', 'ext4', 32 * MIB)
     mta = world.mta(london, site(london), prefix=own.prefix).start()
     mta.kill()
     (own.path / 'store.db-shm').unlink()
@@ -210,3 +210,38 @@ def test_archive_that_fills_the_disk(world, disk, tmp_path):
     assert Api(mta).post('/v1/archive/prune', before=newest + 1) == {'removed': 2 * count, 'next': None}
     wait_for(lambda: used()['archive-mib'] == used()['mailboxes-mib'] == 0, 'it is counted again')
     wait_for(lambda: mta.run(*send)[0] == 0, 'mail is taken again')
+
+
+def free_mib(own):
+    stat = os.statvfs(own.path)
+    return stat.f_bavail * stat.f_frsize / MIB
+
+
+def send_file(mta, to, path):
+    user = mta.place.user
+    return mta.run('send', '--from', user('ann'), '--to', user(to), '--text-file', path)[0]
+
+
+@pytest.mark.parametrize('kind, size', [('tmpfs', 60_000), ('ext4', 60_000), ('ext4', 900_000)])
+def test_the_reserve_is_kept_and_space_is_returned(world, disk, tmp_path, kind, size):
+    """Short messages are stored in the database, and long ones in the file of contents."""
+    london, own = Place('london'), disk('london', kind, 48 * MIB)
+    mta = world.mta(london, site(london), prefix=own.prefix).start()
+    (tmp_path / 'text').write_text('x' * size)
+    (tmp_path / 'large').write_text('y' * 6_000_000)
+    (tmp_path / 'huge').write_text('z' * 34_000_000)
+    free_at_first = free_mib(own)
+    assert send_file(mta, 'bob', tmp_path / 'huge') == TEMPORARY
+    wait_for(lambda: send_file(mta, 'ann', tmp_path / 'text') == 0, 'the refused message has left no trace')
+    count = next(n for n in range(999) if send_file(mta, 'bob', tmp_path / 'text') != 0)
+    assert count * size > 10 * MIB and 10 <= free_mib(own) < 17
+    assert send_file(mta, 'ann', tmp_path / 'large') == TEMPORARY
+
+    *older, newest = sorted((entry['entry'] for entry in mta.entries('bob')), key=int)
+    assert mta.run('mailbox', 'delete', 'bob', *older)[0] == 0
+    wait_for(lambda: free_mib(own) > free_at_first - 13, 'the space is returned')
+    mta.kill()
+    mta.start()
+    assert abs(mta.ctl('status')['disk']['free-mib'] - free_mib(own)) < 2
+    assert send_file(mta, 'ann', tmp_path / 'large') == 0
+    assert mta.run('mailbox', 'export', 'bob', newest, '--part', 1)[1].strip() == 'x' * size

@@ -101,6 +101,15 @@ static bool is_being_restored(const struct restoration *r)
     return false;
 }
 
+static bool fits_on_disk(const struct restoration *r)
+{
+    struct mta *mta = control_mta(r->task.c);
+    const int64_t len = x4_json_int(r->record, "content-length");
+
+    return mta_has_room(mta) &&
+           store_free_space(mta_store(mta)) - (len > 0 ? len : 0) >= mta_required_space(mta);
+}
+
 /* On failure, ends the task with an error and returns false. */
 static bool check_record(struct restoration *r)
 {
@@ -119,7 +128,7 @@ static bool check_record(struct restoration *r)
         task_refuse(r, X4_ESTATE, "x400d was started with --inquiry and does not accept mail");
     else if (is_too_new)
         task_refuse(r, X4_ESTATE, "the entry is newer than this store");
-    else if (!mta_has_room(control_mta(r->task.c)))
+    else if (!fits_on_disk(r))
         task_finish(r, X4_EFULL);
     else if (is_being_restored(r))
         task_refuse(r, X4_EBUSY, "another request is restoring the same entry");

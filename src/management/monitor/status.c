@@ -11,6 +11,7 @@
 #include "management/monitor/monitor.h"
 #include "management/queue/statistics.h"
 #include "management/storage/disk_usage.h"
+#include "mta/accept/inbound.h"
 #include "mta/core/node.h"
 #include "mta/spool/damage.h"
 #include "store/bulk.h"
@@ -73,11 +74,18 @@ static void add_conditions(const struct control *c, json_t *list, enum database_
     }
 }
 
+static int64_t required_mib(const struct control *c)
+{
+    const int64_t octets = mta_required_space(c->p.mta);
+
+    return octets > 0 ? octets / MIB : 0;
+}
+
 static void add_store_faults(const struct control *c, json_t *list)
 {
     struct store *store = control_store(c);
     const int64_t left = store_free_space(store) / MIB;
-    const int64_t wanted = conf_int(mta_server(c->p.mta), "minimum-free-disk");
+    const int64_t wanted = required_mib(c);
     int error;
     const char *fault = store_write_fault(store, &error);
     const struct log_audit *audit = store_log_audit(store);
@@ -186,11 +194,11 @@ static void add_machine(const struct control *c, json_t *body)
     const struct conf_object *server = mta_server(c->p.mta);
     const int64_t now = mta_wall(c->p.mta);
 
-    json_object_update_new(
-        body, json_pack("{s:s, s:I, s:o, s:{s:I, s:I}}", "server", server->dn, "now-ms",
-                        (json_int_t)now, "zone", zone_json(now), "disk", "free-mib",
-                        (json_int_t)(store_free_space(control_store(c)) / MIB), "limit-mib",
-                        (json_int_t)conf_int(server, "minimum-free-disk")));
+    json_object_update_new(body, json_pack("{s:s, s:I, s:o, s:{s:I, s:I}}", "server", server->dn,
+                                           "now-ms", (json_int_t)now, "zone", zone_json(now),
+                                           "disk", "free-mib",
+                                           (json_int_t)(store_free_space(control_store(c)) / MIB),
+                                           "limit-mib", (json_int_t)required_mib(c)));
     disk_usage_describe(c->disk_usage, json_object_get(body, "disk"));
 }
 

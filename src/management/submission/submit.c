@@ -329,6 +329,8 @@ static int take_content(struct submission *s, struct slice octets)
         mta_in_content(s->in, octets);
     else if (s->in)
         task_wake_in(s, CONGESTION_POLL_MS);
+    if (!s->waits && mta_in_lacking(s->in))
+        fail_submission(s, X4_EFULL);
     return s->waits ? X4_EAGAIN : X4_OK;
 }
 

@@ -15,9 +15,11 @@ struct mta_accept {
     struct list partials;        /* receptions that can be resumed, newest first */
     struct list keyed;           /* submissions that idempotency.c has not answered yet */
     struct mta_refresh *refresh; /* fetches the resumable receptions of other nodes */
+    unsigned receptions;         /* counts those that have begun */
 };
 
-/* Checks the free disk space, and updates the result of mta_has_room(). */
+/* Checks the free disk space, updates the result of mta_has_room(), and lets the store return
+ * the space that it no longer needs. */
 void mta_check_room(struct mta *mta);
 /* A message with many recipients is processed in batches. mta_in_decide_all() finishes all messages
  * in progress immediately; mta_in_free_deciding() discards them. */

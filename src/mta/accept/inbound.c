@@ -146,6 +146,7 @@ static struct mta_in *in_new(struct mta *mta, const char *source)
         return NULL;
     }
     list_init(&in->pending->link);
+    mta_in_watch_disk(mta);
     return in;
 }
 

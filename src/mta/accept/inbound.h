@@ -49,7 +49,10 @@ void mta_in_composed(struct mta_in *in);
 void mta_in_content(struct mta_in *in, struct slice octets);
 /* Does so much wait for the disk that reading from the peer must pause? */
 bool mta_in_congested(const struct mta_in *in);
-/* After mta_in_put(): octets that the disk lacks for the rest of the APDU, above the space that
+/* The free space on the store's disk below which new mail is refused, in octets. It is negative if
+ * the store can still accept mail on a full disk. */
+int64_t mta_required_space(struct mta *mta);
+/* After adding octets: those that the disk lacks for the rest of the APDU, above the space that
  * must stay free. Unless that is 0, drop the reception. */
 uint64_t mta_in_lacking(struct mta_in *in);
 /* Memory in use: the envelope, and what waits for the disk. */

@@ -57,6 +57,8 @@ struct mta_in {
 
 /* Completion callback for an outstanding transaction or read. May free the reception. */
 void mta_in_step_done(void *in, int result);
+/* Called when a reception begins, so that a burst of mail does not outrun mta_check_room(). */
+void mta_in_watch_disk(struct mta *mta);
 
 /* Adds the received object to the work's transaction. */
 void mta_in_put_object(struct mta_in *in, struct mta_work *work);

@@ -10,8 +10,6 @@
 
 #define FILE_NAME "contents"
 
-enum { WORD_BITS = 64 };
-
 static const uint32_t NO_BLOCK = UINT32_MAX;
 
 struct undo {
@@ -68,7 +66,7 @@ int contents_open(struct contents *c, const struct store_files *files, const cha
     size = rc < 0 ? rc : contents_size(c);
     if (size < 0)
         return note(c, size);
-    c->written = (uint32_t)((size + LIMIT_CHUNK - 1) / LIMIT_CHUNK);
+    c->written = c->highest = (uint32_t)((size + LIMIT_CHUNK - 1) / LIMIT_CHUNK);
     return X4_OK;
 }
 
@@ -87,7 +85,8 @@ void contents_close(struct contents *c)
         c->files->close(c->files->ctx, c->file);
     checksummer_free(&c->checksummer);
     free(c->path);
-    free(c->used);
+    bitmap_free(&c->used);
+    bitmap_free(&c->holes);
     free(c->undos);
     free(c->taken.blocks);
     free(c->freed.blocks);
@@ -99,27 +98,14 @@ void contents_close(struct contents *c)
 
 static bool is_used(const struct contents *c, uint32_t block)
 {
-    const uint32_t word = block / WORD_BITS;
-
-    return word < c->words && (c->used[word] >> block % WORD_BITS & 1);
+    return bitmap_has(&c->used, block);
 }
 
 static int mark_used(struct contents *c, uint32_t block)
 {
-    const uint32_t word = block / WORD_BITS;
-
-    if (word >= c->words) {
-        const uint32_t words = word + 1 + c->words / 2;
-        uint64_t *used = reallocarray(c->used, words, sizeof(*used));
-
-        if (!used)
-            return out_of_memory(c);
-        memset(used + c->words, 0, (words - c->words) * sizeof(*used));
-        c->used = used;
-        c->words = words;
-    }
-    c->in_use += !is_used(c, block);
-    c->used[word] |= UINT64_C(1) << block % WORD_BITS;
+    if (!bitmap_add(&c->used, block))
+        return out_of_memory(c);
+    bitmap_remove(&c->holes, block);
     if (block >= c->end)
         c->end = block + 1;
     return X4_OK;
@@ -127,15 +113,11 @@ static int mark_used(struct contents *c, uint32_t block)
 
 static void mark_free(struct contents *c, uint32_t block)
 {
-    const uint32_t word = block / WORD_BITS;
-
-    if (!is_used(c, block))
-        return;
-    assert(c->in_use > 0);
-    c->in_use--;
-    c->used[word] &= ~(UINT64_C(1) << block % WORD_BITS);
-    if (word < c->lowest)
-        c->lowest = word;
+    bitmap_remove(&c->used, block);
+    if (block < c->lowest)
+        c->lowest = block;
+    if (block >= c->highest)
+        c->highest = block + 1;
     while (c->end > 0 && !is_used(c, c->end - 1))
         c->end--;
 }
@@ -150,11 +132,8 @@ static void mark_all_free(struct contents *c, struct block_list *list)
 /* The lowest free block, so that the file stays short and its blocks cached. */
 static uint32_t lowest_free(struct contents *c)
 {
-    while (c->lowest < c->words && c->used[c->lowest] == UINT64_MAX)
-        c->lowest++;
-    if (c->lowest == c->words)
-        return c->words * WORD_BITS;
-    return c->lowest * WORD_BITS + (uint32_t)__builtin_ctzll(~c->used[c->lowest]);
+    c->lowest = bitmap_first_absent(&c->used, c->lowest);
+    return c->lowest;
 }
 
 static int append(struct contents *c, struct block_list *list, uint32_t block)
@@ -336,7 +315,7 @@ int contents_put(struct contents *c, int64_t object_id, uint32_t seq, struct sli
         return rc;
     c->unsynced += data.len;
     if (place.block >= c->written)
-        c->written = place.block + 1;
+        c->written = c->highest = place.block + 1;
     rc = c->files->write(c->files->ctx, c->file, data, (int64_t)place.block * LIMIT_CHUNK);
     return rc < 0 ? note(c, rc) : X4_OK;
 }
@@ -518,21 +497,60 @@ void contents_rollback(struct contents *c)
     c->failed = false;
 }
 
+/* ---- returning space ------------------------------------------------------------------------- */
+
 int64_t contents_free_space(const struct contents *c)
 {
-    return c->written > c->in_use ? (int64_t)(c->written - c->in_use) * LIMIT_CHUNK : 0;
+    const int64_t blocks = (int64_t)c->written - c->used.count - c->holes.count;
+
+    return blocks > 0 ? blocks * LIMIT_CHUNK : 0;
 }
 
-int contents_trim(struct contents *c, uint32_t least)
+static int truncate_to(struct contents *c, uint32_t blocks)
 {
+    const int rc = c->files->truncate(c->files->ctx, c->file, (int64_t)blocks * LIMIT_CHUNK);
+
+    assert(blocks >= c->end);
+    if (rc < 0)
+        return note(c, rc);
+    while (c->written > blocks)
+        bitmap_remove(&c->holes, --c->written);
+    return X4_OK;
+}
+
+int contents_trim(struct contents *c)
+{
+    return c->written > c->end ? truncate_to(c, c->end) : X4_OK;
+}
+
+static bool is_returnable(const struct contents *c, uint32_t block)
+{
+    return block < c->written && !is_used(c, block) && !bitmap_has(&c->holes, block);
+}
+
+/* A free block could be overwritten at any time, so nobody depends on what it contains. */
+int contents_return_space(struct contents *c, int64_t octets)
+{
+    uint32_t first;
+    int64_t len = 0;
     int rc;
 
-    if (c->written < c->end + least || c->undo_count > 0)
-        return X4_OK;
-    rc = c->files->truncate(c->files->ctx, c->file, (int64_t)c->end * LIMIT_CHUNK);
-    if (rc >= 0)
-        c->written = c->end;
-    return rc < 0 ? note(c, rc) : X4_OK;
+    assert(c->taken.count == 0 && octets >= LIMIT_CHUNK);
+    while (c->highest > 0 && !is_returnable(c, c->highest - 1))
+        c->highest--;
+    for (first = c->highest; first > 0 && is_returnable(c, first - 1) && len < octets; first--)
+        len += LIMIT_CHUNK;
+    assert(len > 0);
+    if (first >= c->end)
+        return truncate_to(c, first);
+    rc = c->files->punch(c->files->ctx, c->file, (int64_t)first * LIMIT_CHUNK, len);
+    if (rc < 0)
+        return rc == -EOPNOTSUPP ? X4_EUNSUPP : note(c, rc);
+    for (uint32_t block = first; block < c->highest; block++) {
+        if (!bitmap_add(&c->holes, block))
+            return out_of_memory(c);
+    }
+    return X4_OK;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */

@@ -14,6 +14,7 @@
 #include "base/limits.h"
 #include "base/list.h"
 #include "store/checksum.h"
+#include "store/disk/bitmap.h"
 #include "store/disk/files.h"
 
 enum {
@@ -58,12 +59,12 @@ struct contents {
     char *path;
     struct checksummer *checksummer; /* the writer's */
     char *text;                      /* the owner's, for the last error */
-    uint64_t *used;                  /* a bit for each block */
-    uint32_t words;
-    uint32_t lowest;  /* no word before this has a free block */
-    uint32_t in_use;  /* blocks */
-    uint32_t end;     /* one more than the last block in use */
-    uint32_t written; /* the file is so many blocks long */
+    struct bitmap used;
+    struct bitmap holes; /* free blocks that have been returned to the file system */
+    uint32_t lowest;     /* no block before this is free */
+    uint32_t highest;    /* from this block on, all free blocks are holes */
+    uint32_t end;        /* one more than the last block in use */
+    uint32_t written;    /* the file is so many blocks long */
     struct list receptions;
     uint64_t unsynced; /* octets */
     bool failed;       /* a sync failed: blocks that are not in the database are lost */
@@ -121,9 +122,13 @@ static inline bool contents_are_due(const struct contents *c)
  * of all reads ends. reading: one is in progress. */
 void contents_commit(struct contents *c, uint64_t readings, bool reading);
 void contents_rollback(struct contents *c);
-/* Truncates the file if at least so many blocks at its end are free. */
-int contents_trim(struct contents *c, uint32_t least);
-/* Octets of the file that are free. */
+/* Cuts all free blocks off the end of the file. */
+int contents_trim(struct contents *c);
+/* Returns up to so many octets of adjacent free blocks to the file system, beginning with those
+ * that would be reused last. X4_EUNSUPP: that needs a hole, which the file system does not support.
+ * There must be free space, and no transaction in progress. */
+int contents_return_space(struct contents *c, int64_t octets);
+/* Octets of the file that are free and still occupy the disk. */
 int64_t contents_free_space(const struct contents *c);
 
 /* The place of chunk i of a content of len octets; len 0: there is none. */

@@ -160,6 +160,26 @@ static int allocate_file(void *ctx, int file, int64_t from, int64_t len)
     return rc == -EOPNOTSUPP || rc == -ENOSYS ? 0 : rc;
 }
 
+static int punch_file(void *ctx, int file, int64_t from, int64_t len)
+{
+    const int rc = result(fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, from, len));
+
+    (void)ctx;
+    return rc == -ENOSYS ? -EOPNOTSUPP : rc;
+}
+
+static int64_t find_hole(void *ctx, int file, int64_t from, int64_t *end)
+{
+    const int64_t start = lseek(file, from, SEEK_HOLE);
+
+    if (start < 0)
+        return -errno;
+    *end = lseek(file, start, SEEK_DATA);
+    if (*end < 0) /* ENXIO means that no data follows. */
+        *end = errno == ENXIO ? size_file(ctx, file) : -errno;
+    return *end < 0 ? *end : start;
+}
+
 static int sync_file(void *ctx, int file)
 {
     (void)ctx;
@@ -181,5 +201,7 @@ const struct store_files files_system = {
     .write = write_file,
     .truncate = truncate_file,
     .allocate = allocate_file,
+    .punch = punch_file,
+    .find_hole = find_hole,
     .sync = sync_file,
 };

@@ -33,6 +33,12 @@ struct store_files {
     /* Allocates disk blocks for these octets without changing the file's size or contents. Also
      * returns 0 if the file system does not support it. */
     int (*allocate)(void *ctx, int file, int64_t from, int64_t len);
+    /* Frees the disk blocks of these octets, which then read as zeros. The file keeps its size.
+     * -EOPNOTSUPP: the file system cannot do that. */
+    int (*punch)(void *ctx, int file, int64_t from, int64_t len);
+    /* Returns the start of the first hole at or after from, which is within the file, and sets its
+     * end. If there is no hole, both are the file's size. */
+    int64_t (*find_hole)(void *ctx, int file, int64_t from, int64_t *end);
     int (*sync)(void *ctx, int file); /* its octets and size are durable */
 };
 

@@ -33,6 +33,8 @@ struct log_vfs {
     bool skips_commit_syncs;
     bool (*fits)(void *ctx, int64_t pages);
     void *fits_ctx;
+    int (*watch)(void *ctx, uint32_t page);
+    void *watch_ctx;
 };
 
 struct log_file {
@@ -78,17 +80,25 @@ static bool can_hold(struct log_file *f, int len)
     return f->held && len <= HELD_MAX;
 }
 
+static int admit_frame(const struct log_vfs *v, struct slice header)
+{
+    const uint64_t page = slice_big_endian(slice_sub(header, 0, 4));
+    /* Only the last frame of a commit has the number of pages. Without it the others are void. */
+    const uint64_t pages = slice_big_endian(slice_sub(header, 4, 4));
+
+    if (pages && v->fits && !v->fits(v->fits_ctx, (int64_t)pages))
+        return SQLITE_FULL;
+    return v->watch ? v->watch(v->watch_ctx, (uint32_t)page) : SQLITE_OK;
+}
+
 static int log_write(sqlite3_file *file, const void *from, int len, sqlite3_int64 at)
 {
     struct log_file *f = log_of(file);
-    /* Only the last frame of a commit has the number of pages. Without it the others are void. */
-    const uint64_t pages =
-        len == FRAME_HEADER ? slice_big_endian(slice_make((const char *)from + 4, 4)) : 0;
-    int rc = SQLITE_OK;
+    int rc = len == FRAME_HEADER ? admit_frame(f->vfs, slice_make(from, FRAME_HEADER)) : SQLITE_OK;
 
-    if (pages && f->vfs->fits && !f->vfs->fits(f->vfs->fits_ctx, (int64_t)pages)) {
+    if (rc) {
         f->len = 0;
-        return SQLITE_FULL;
+        return rc;
     }
     if (at != f->at + f->len || len > HELD_MAX - f->len)
         rc = hand_down(file);
@@ -332,6 +342,12 @@ bool log_vfs_limit_commits(struct log_vfs *v, bool (*fits)(void *ctx, int64_t pa
     v->fits = fits;
     v->fits_ctx = ctx;
     return !v->padded;
+}
+
+void log_vfs_watch_pages(struct log_vfs *v, int (*watch)(void *ctx, uint32_t page), void *ctx)
+{
+    v->watch = watch;
+    v->watch_ctx = ctx;
 }
 
 int log_vfs_errno(sqlite3 *db, int code)

@@ -30,6 +30,8 @@ void log_vfs_skip_commit_syncs(struct log_vfs *vfs);
 /* Until it is called with NULL, a commit fails as on a full disk unless fits() accepts the pages
  * that the database would then have. False: this VFS does not see the log. */
 bool log_vfs_limit_commits(struct log_vfs *vfs, bool (*fits)(void *ctx, int64_t pages), void *ctx);
+/* Calls watch() before each page is added to the log. Any result but SQLITE_OK fails the write. */
+void log_vfs_watch_pages(struct log_vfs *vfs, int (*watch)(void *ctx, uint32_t page), void *ctx);
 /* The errno behind the error code that db has just given, whichever VFS it uses; 0: unknown. */
 int log_vfs_errno(sqlite3 *db, int code);
 const char *log_vfs_name(const struct log_vfs *vfs);

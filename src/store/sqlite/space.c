@@ -11,15 +11,13 @@
 #include <stdio.h>
 
 enum {
-    AHEAD = 1024 * 1024,       /* allocated beyond the database's end, for outgoing mail */
+    AHEAD = SPACE_AHEAD,
     LOG_LEAST = 4 * AHEAD,     /* a new log always gets so much */
     LOG_MOST = 16 * LOG_LEAST, /* and is truncated to this after a burst */
     TIGHT = 8 * LOG_MOST,      /* if less than this is free, the log is kept short */
     LOG_STEP = 1024 * 1024,    /* the log is extended by so many zeros at a time, */
     LOG_ZEROS = 64 * 1024,     /* which are written in pieces of this size */
     SMALL_COMMIT = 64 * 1024,  /* octets of log; for larger ones zeros cost more than they save */
-    CHECKPOINT_PAGES_LEAST = 256,
-    LOG_SHARE = 8, /* the log may grow by this fraction of the free space before it is moved */
 };
 
 /* The disk is measured through a descriptor, because the event loop measures it and a path
@@ -32,6 +30,11 @@ static int file_on_disk(const struct engine_sqlite *e)
 static int64_t free_on_disk(const struct engine_sqlite *e)
 {
     return e->files->free_space(e->files->ctx, file_on_disk(e));
+}
+
+int64_t space_spare(const struct engine_sqlite *e)
+{
+    return free_on_disk(e) - e->reclaim.reserve;
 }
 
 /* ---- the database ---------------------------------------------------------------------------- */
@@ -62,17 +65,37 @@ static void take_ahead(struct engine_sqlite *e, int64_t end)
         take(e, end);
 }
 
+/* A power failure may have undone the filling of holes whose pages are in the log. A checkpoint
+ * allocates them again, before other services can take the space. */
+static int open_holes(struct engine_sqlite *e)
+{
+    int rc = free_pages_find_holes(e);
+
+    log_vfs_watch_pages(e->log, free_pages_before_logging, e);
+    if (rc || e->holes.pages.count == 0)
+        return rc;
+    rc = log_checkpoint(e);
+    if (!rc)
+        rc = free_pages_find_holes(e);
+    if (!rc)
+        rc = free_pages_fill_ahead(e, e->unused / e->page_size, AHEAD);
+    return rc == X4_EFULL ? X4_OK : rc;
+}
+
 int space_open(struct engine_sqlite *e)
 {
     const struct store_files *files = e->files;
-    int64_t pages = 0;
+    int64_t pages = 0, unused = 0;
     int rc = query_number(query_begin(&e->writer, SQL_PAGE_SIZE, NULL), &e->page_size);
 
     if (!rc)
         rc = query_number(query_begin(&e->writer, SQL_PAGE_COUNT, NULL), &pages);
+    if (!rc)
+        rc = query_number(query_begin(&e->writer, SQL_FREE_PAGES, NULL), &unused);
     if (rc)
         return rc;
     e->pages = pages;
+    e->unused = unused * e->page_size;
     e->allocated = files->size(files->ctx, e->file);
     /* blocks allocated before a crash are still there, so try even on a full disk */
     for (int64_t ahead = 2 * AHEAD; ahead >= 0 && !take(e, pages * e->page_size + ahead);)
@@ -80,7 +103,8 @@ int space_open(struct engine_sqlite *e)
     /* If there is no space even for what is in the log, the store opens all the same. */
     if (e->allocated < pages * e->page_size)
         e->allocated = pages * e->page_size;
-    return X4_OK;
+    e->reclaim.cannot_punch = e->page_size != SQL_PAGE_OCTETS;
+    return e->reclaim.cannot_punch ? X4_OK : open_holes(e);
 }
 
 struct reservation {
@@ -110,6 +134,10 @@ int space_commit(struct engine_sqlite *e)
     const bool vfs_reports_pages = log_vfs_limit_commits(e->log, reserve, &r);
     int rc = query_number(query_begin(&e->writer, SQL_FREE_PAGES, NULL), &r.unused);
 
+    if (!rc)
+        rc = free_pages_fill_ahead(e, r.unused, AHEAD);
+    if (rc == X4_EFULL && !e->taking)
+        rc = X4_OK;
     if (!rc && !vfs_reports_pages)
         rc = query_number(query_begin(&e->writer, SQL_PAGE_COUNT, NULL), &r.pages);
     if (!rc && !vfs_reports_pages)
@@ -128,9 +156,9 @@ int space_commit(struct engine_sqlite *e)
 
 /* ---- the log --------------------------------------------------------------------------------- */
 
-bool space_is_tight(const struct engine_sqlite *e)
+static bool is_tight(const struct engine_sqlite *e)
 {
-    return free_on_disk(e) < TIGHT;
+    return space_spare(e) < TIGHT;
 }
 
 bool space_is_gone(const struct engine_sqlite *e)
@@ -173,7 +201,7 @@ static void keep_log_blocks(struct engine_sqlite *e)
 
 int space_limit_log(struct engine_sqlite *e)
 {
-    const int64_t limit = space_is_tight(e) ? LOG_LEAST : LOG_MOST;
+    const int64_t limit = is_tight(e) ? LOG_LEAST : LOG_MOST;
     char text[60];
     int rc;
 
@@ -213,16 +241,11 @@ void space_extend_log(struct engine_sqlite *e)
         end > e->wal_commits * SMALL_COMMIT)
         return;
     e->log_extended = end + LOG_STEP;
-    file = space_is_tight(e) ? -1 : open_log_file(e);
+    file = is_tight(e) ? -1 : open_log_file(e);
     if (file < 0)
         return;
     append_zeros(e->files, file, e->log_extended);
     e->files->close(e->files->ctx, file);
-}
-
-bool space_wants_checkpoint(const struct engine_sqlite *e, int grown)
-{
-    return grown >= CHECKPOINT_PAGES_LEAST && grown * e->page_size > free_on_disk(e) / LOG_SHARE;
 }
 
 /* A checkpoint truncates the database to its pages, which frees the blocks that were allocated
@@ -241,7 +264,7 @@ void space_before_close(struct engine_sqlite *e)
 {
     int yes = 1;
 
-    e->keeps_space = e->writer.db && !e->distrust && space_is_tight(e);
+    e->keeps_space = e->writer.db && !e->distrust && free_on_disk(e) < TIGHT;
     if (!e->keeps_space)
         return;
     conn_exec(&e->writer, "PRAGMA journal_size_limit = -1");
@@ -260,8 +283,7 @@ void space_after_close(struct engine_sqlite *e)
 
 void space_count(struct engine_sqlite *e)
 {
-    e->free_inside = e->unused + contents_free_space(&e->contents);
-    e->used = e->pages * e->page_size - e->unused + (int64_t)e->contents.in_use * LIMIT_CHUNK;
+    e->used = e->pages * e->page_size - e->unused + (int64_t)e->contents.used.count * LIMIT_CHUNK;
 }
 
 int64_t sqlite_used_space(struct engine *engine)
@@ -271,10 +293,7 @@ int64_t sqlite_used_space(struct engine *engine)
 
 int64_t sqlite_free_space(struct engine *engine)
 {
-    const struct engine_sqlite *e = sqlite_of(engine);
-    const int64_t on_disk = free_on_disk(e);
-
-    return on_disk > INT64_MAX / 2 ? on_disk : on_disk + (int64_t)e->free_inside;
+    return free_on_disk(sqlite_of(engine));
 }
 
 int64_t sqlite_capacity(struct engine *engine)

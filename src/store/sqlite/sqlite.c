@@ -29,9 +29,6 @@
     "PRAGMA wal_autocheckpoint = 0;"
 #define SETUP_READER SETUP_BOTH "PRAGMA cache_size = -1024; PRAGMA query_only = ON;"
 
-/* So many free blocks at the end of the file of contents are worth truncating it: 64 MiB, or 1 MiB
- * if the disk is nearly full. */
-enum { TRIM_BLOCKS = 1024, TRIM_BLOCKS_TIGHT = 16 };
 _Static_assert((int)LOCK_TEXT <= (int)ENGINE_TEXT && (int)CONTENTS_TEXT <= (int)ENGINE_TEXT,
                "the writer's text takes those of the lock and of the contents");
 
@@ -187,7 +184,7 @@ static int claim_contents(struct engine_sqlite *e, int64_t version)
 
     if (!rc && version >= SQL_PARTIALS_VERSION)
         rc = partial_restore_all(e);
-    return rc || !space_is_gone(e) ? rc : contents_trim(&e->contents, 1);
+    return rc || !space_is_gone(e) ? rc : contents_trim(&e->contents);
 }
 
 static int upgrade_and_start(struct engine_sqlite *e, int64_t now_ms)
@@ -299,6 +296,7 @@ static void engine_close(struct engine **engine)
         e->files->close(e->files->ctx, e->file);
     }
     contents_close(&e->contents);
+    bitmap_free(&e->holes.pages);
     log_vfs_free(&e->log);
     lock_release(&e->lock);
     path_watch_free(&e->directory);
@@ -529,14 +527,14 @@ static int engine_upkeep(struct engine *engine, bool *more)
         rc = log_wipe(e);
     else if (!rc && log_is_long(e))
         rc = log_checkpoint(e);
+    if (!rc)
+        rc = reclaim_upkeep(e, more);
     if (rc == X4_EIO)
         engine_recover(engine);
     if (!rc)
         space_extend_log(e);
-    if (!rc && contents_free_space(&e->contents) > 0)
-        rc = contents_trim(&e->contents, space_is_tight(e) ? TRIM_BLOCKS_TIGHT : TRIM_BLOCKS);
     space_count(e);
-    *more = e->expiring || (e->secret && engine->awaited);
+    *more |= e->expiring || (e->secret && engine->awaited);
     return rc;
 }
 
@@ -564,4 +562,7 @@ const struct engine_ops engine_sqlite = {
     .free_space = sqlite_free_space,
     .capacity = sqlite_capacity,
     .used_space = sqlite_used_space,
+    .allocation_step = TRUNK_OCTETS + SPACE_AHEAD,
+    .stranded_space = sqlite_stranded_space,
+    .review_space = sqlite_review_space,
 };

@@ -22,6 +22,38 @@ struct quotas {
     bool counted; /* one has been in this transaction */
 };
 
+enum {
+    SQL_PAGE_OCTETS = 4096,
+    /* The free pages that one trunk of SQLite's freelist can list take at most so much space. */
+    TRUNK_OCTETS = SQL_PAGE_OCTETS / 4 * SQL_PAGE_OCTETS,
+    SPACE_AHEAD = 1024 * 1024, /* allocated beyond the pages in use, for outgoing mail */
+};
+
+/* See free_pages.c. */
+struct holes {
+    struct bitmap pages; /* that may have no disk blocks */
+    uint32_t next_trunk; /* whose leaves are being returned; 0: none */
+    int64_t trunks_left; /* at most */
+};
+
+/* The free space that one of the store's files occupies on the disk, in octets. */
+struct surplus {
+    int64_t octets;
+    int64_t least;     /* the minimum in this period */
+    int64_t idle;      /* the minimum since the previous period began */
+    bool is_postponed; /* none is returned until the next review */
+};
+
+/* See reclaim.c. The atomic members are shared with the caller's thread. */
+struct reclaim {
+    struct surplus database, contents;
+    int64_t period_began_ms;
+    int64_t seen_ms; /* reviewed_ms at the last upkeep */
+    bool cannot_punch;
+    atomic_int_fast64_t reserve, reviewed_ms, stranded;
+    atomic_bool wants_review;
+};
+
 struct engine_sqlite {
     struct engine base;     /* first */
     int64_t schema;         /* its version */
@@ -70,12 +102,13 @@ struct engine_sqlite {
     atomic_int hold;               /* enum backup_hold of the backup that is being read */
     bool secret; /* an entry has changed: its old value, perhaps a password, may still be in the log
                   */
-    uint64_t tails;                  /* octets of partials that may be in the writer's cache */
-    bool taking;                     /* the transaction brings a message into the store */
-    bool keeps_space;                /* keep the allocated space when the store closes */
-    bool full;                       /* the last commit found no space: try a shorter log */
-    atomic_int_fast64_t free_inside; /* for the caller's thread, */
-    atomic_int_fast64_t used;        /* like this */
+    uint64_t tails;           /* octets of partials that may be in the writer's cache */
+    bool taking;              /* the transaction brings a message into the store */
+    bool keeps_space;         /* keep the allocated space when the store closes */
+    bool full;                /* the last commit found no space: try a shorter log */
+    atomic_int_fast64_t used; /* for the caller's thread */
+    struct holes holes;
+    struct reclaim reclaim;
 };
 
 static inline struct engine_sqlite *sqlite_of(struct engine *engine)
@@ -131,21 +164,41 @@ void space_release_spare(struct engine_sqlite *e);
 /* Commits. X4_EFULL if the database has no space for what is in the log, or if a message
  * would take the last space, which is reserved for outgoing mail. */
 int space_commit(struct engine_sqlite *e);
-bool space_is_tight(const struct engine_sqlite *e);
+/* Free octets on the disk beyond the reserve for other services. */
+int64_t space_spare(const struct engine_sqlite *e);
 bool space_is_gone(const struct engine_sqlite *e);
 /* Keeps the log short if there is little space. */
 int space_limit_log(struct engine_sqlite *e);
 /* Writes zeros behind the log before commits get there, if there is plenty of space. */
 void space_extend_log(struct engine_sqlite *e);
-/* Is a log that has grown by so many pages too long for the available space? */
-bool space_wants_checkpoint(const struct engine_sqlite *e, int grown);
 void space_after_checkpoint(struct engine_sqlite *e);
 /* Before and after SQLite closes the database. If there is little space, the store keeps its
  * allocated blocks: otherwise others might take them, and the next start would fail. */
 void space_before_close(struct engine_sqlite *e);
 void space_after_close(struct engine_sqlite *e);
-/* Updates the values for sqlite_free_space() and sqlite_used_space(). */
+/* Updates the value for sqlite_used_space(). */
 void space_count(struct engine_sqlite *e);
+
+/* ---- free_pages.c: holes in the database */
+/* At opening. */
+int free_pages_find_holes(struct engine_sqlite *e);
+/* Octets that a freelist of so many pages occupies on the disk, without its trunks. */
+int64_t free_pages_allocated(const struct engine_sqlite *e, int64_t free_pages);
+/* Sets holes.next_trunk to the first trunk after the free pages that are to be kept, in octets.
+ * The log must be empty. */
+int free_pages_begin_return(struct engine_sqlite *e, int64_t keep);
+/* Punches some leaves of holes.next_trunk, and advances it. X4_EUNSUPP: holes are not supported. */
+int free_pages_return_batch(struct engine_sqlite *e);
+/* Fills holes until the next wanted octets that SQLite takes from the freelist are allocated. */
+int free_pages_fill_ahead(struct engine_sqlite *e, int64_t free_pages, int64_t wanted);
+/* For log_vfs_watch_pages(). */
+int free_pages_before_logging(void *engine, uint32_t page);
+
+/* ---- reclaim.c: when space is returned to the file system */
+/* Does one batch of that work, and sets *more if there may be another. */
+int reclaim_upkeep(struct engine_sqlite *e, bool *more);
+bool sqlite_review_space(struct engine *engine, int64_t reserve, int64_t now_ms);
+int64_t sqlite_stranded_space(struct engine *engine);
 
 /* ---- sqlite_write.c: */
 int sqlite_apply(struct engine *engine, const struct op *op);

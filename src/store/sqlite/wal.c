@@ -14,6 +14,8 @@ enum {
      * change often, or contents that are soon deleted, are written only once, but few enough for a
      * short checkpoint. */
     CHECKPOINT_PAGES = 8192,
+    CHECKPOINT_PAGES_LEAST = 256,
+    LOG_SHARE = 8, /* the log may grow by this fraction of the free space before it is moved */
     REWRITE_OCTETS = 256 * 1024,
     WIPE_WAIT_MS = 100, /* for readers of other processes: the store's own take less time */
 };
@@ -152,12 +154,17 @@ int64_t log_octets(const struct engine_sqlite *e)
     return e->wal_pages > 0 ? LOG_HEAD + e->wal_pages * (FRAME_HEAD + e->page_size) : 0;
 }
 
+static bool exceeds_share(const struct engine_sqlite *e, int pages, int64_t available)
+{
+    return pages * e->page_size > available / LOG_SHARE;
+}
+
 bool log_is_long(const struct engine_sqlite *e)
 {
     const int grown = e->wal_pages - e->wal_checked;
 
     return grown >= (e->checkpoint_pages ? e->checkpoint_pages : CHECKPOINT_PAGES) ||
-           space_wants_checkpoint(e, grown);
+           (grown >= CHECKPOINT_PAGES_LEAST && exceeds_share(e, grown, space_spare(e)));
 }
 
 /* ---- backups --------------------------------------------------------------------------------- */
@@ -170,7 +177,11 @@ static bool log_is_held(struct engine_sqlite *e)
 
     if (atomic_load(&e->hold) != BACKUP_HELD)
         return false;
-    if (!e->full && !space_wants_checkpoint(e, e->wal_pages))
+    /* A backup is worth more than the reserve for other services. */
+    const bool is_too_long = e->wal_pages >= CHECKPOINT_PAGES_LEAST &&
+                             exceeds_share(e, e->wal_pages, sqlite_free_space(&e->base));
+
+    if (!e->full && !is_too_long)
         return true;
     atomic_compare_exchange_strong(&e->hold, &held, BACKUP_LOST);
     return false;

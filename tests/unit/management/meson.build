@@ -21,7 +21,7 @@ test('control-notify', executable('test_control_notify', ['test_notify.c', '../.
     dependencies: [dep_lib_control, dep_pair, dep_cmocka]),
   suite: 'unit', timeout: 120)
 test('control-disk', executable('test_control_disk', 'test_disk_rule.c',
-    link_args: '-Wl,--wrap=store_capacity,--wrap=store_free_space',
+    link_args: '-Wl,--wrap=store_capacity,--wrap=store_free_space,--wrap=store_stranded_space',
     dependencies: [dep_lib_control, dep_pair, dep_cmocka]), suite: 'unit')
 test('control-usage', executable('test_control_usage', 'test_usage.c',
     link_args: '-Wl,--wrap=store_scan_objects',

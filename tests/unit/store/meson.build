@@ -42,7 +42,8 @@ sim_disk = files('../../sim/disk.c', '../../sim/disk_medium.c', '../../sim/disk_
 sim_inc = include_directories('../../sim')
 disk_workload = static_library('disk_workload', ['disk_workload.c', sim_disk],
   include_directories: sim_inc, dependencies: [dep_store_test])
-foreach name : ['simulated_disk', 'store_disk', 'store_processes', 'store_contents', 'store_partial']
+foreach name : ['simulated_disk', 'store_disk', 'store_processes', 'store_contents', 'store_partial',
+                'store_space']
   test(name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c', link_with: disk_workload,
       include_directories: sim_inc, dependencies: [dep_store_test]),

@@ -7,6 +7,7 @@
 #include "store/backup/compact.h"
 #include "store/fetch.h"
 #include "store/inspect.h"
+#include "store/space.h"
 #include "store/sqlite/sqlite_conn.h"
 
 #include <sqlite3.h>
@@ -266,9 +267,13 @@ static void file_shrinks_after_a_burst(void **state)
     struct fixture *f = *state;
 
     put_large(f, 1, 2, LIMIT_CHUNK + 1);
-    put_large(f, 3, 4, 80 * 1024 * 1024);
+    put_large(f, 3, 4, 20 * 1024 * 1024);
     COMMIT_OK(f, store_delete_item(txn, 4, 3));
-    assert_int_equal(contents_size(f), 2 * LIMIT_CHUNK);
+    for (int minute = 1; minute <= 10; minute++) {
+        store_review_space(f->store, 0, minute * 60000);
+        store_flush(f->store);
+    }
+    assert_in_range(contents_size(f), 2 * LIMIT_CHUNK, 2 * 1024 * 1024);
     assert_sound(f);
 }
 

@@ -9,8 +9,10 @@
 #include "management/mailbox/dead_letters.h"
 #include "management/monitor/monitor.h"
 #include "management/tracking/overdue_reports.h"
+#include "mta/accept/inbound.h"
 #include "store/database.h"
 #include "store/inspect.h"
+#include "store/space.h"
 
 #include <stdlib.h>
 
@@ -241,7 +243,10 @@ bool disk_fills(const struct subject *s, struct finding *f)
     const long long free_mib = store_free_space(store) / MIB;
     const long long minimum_mib = conf_int(server, "minimum-free-disk");
     const long long alarm_mib = disk_alarm_mib(server, store_capacity(store) / MIB);
-    const long long warning_mib = alarm_mib > 2 * minimum_mib ? alarm_mib : 2 * minimum_mib;
+    const long long required_mib = store_required_space(store, minimum_mib * MIB) / MIB;
+    const long long stranded_mib = store_stranded_space(store) / MIB;
+    const long long least_mib = required_mib + minimum_mib;
+    const long long warning_mib = alarm_mib > least_mib ? alarm_mib : least_mib;
     const long long resolved_mib = warning_mib * DISK_RESOLVED_PERCENT / 100;
     const bool is_database = s->c->cluster_view != NULL;
 
@@ -249,7 +254,7 @@ bool disk_fills(const struct subject *s, struct finding *f)
         return false;
     f->is_recovering = free_mib >= warning_mib;
     /* A full disk has its own alert, but must not resolve this warning. */
-    if (free_mib < minimum_mib) {
+    if (free_mib < mta_required_space(s->c->p.mta) / MIB) {
         f->is_explained = true;
         f->causes[0] = STORE_FAULT;
     }
@@ -258,8 +263,14 @@ bool disk_fills(const struct subject *s, struct finding *f)
     f->headline = is_database ? "The database is filling up" : "The disk is filling up";
     f->text = TEXT("%lld MiB left; new mail is refused below %lld MiB. %s, or reduce "
                    "tracking-retention, until %lld MiB are free",
-                   free_mib, minimum_mib, is_database ? "Raise database-limit" : "Free some space",
+                   free_mib, required_mib, is_database ? "Raise database-limit" : "Free some space",
                    resolved_mib);
+    if (stranded_mib > 0)
+        f->text =
+            TEXT("%lld MiB left. The store's files contain %lld MiB of free space, which this "
+                 "file system cannot take back while x400d runs. Stop x400d and run x400d "
+                 "--compact, or free other space, until %lld MiB are free",
+                 free_mib, stranded_mib, resolved_mib);
     offer(f, "edit", "tracking-retention");
     offer(f, "edit", "disk-alarm");
     return true;
