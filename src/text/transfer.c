@@ -151,20 +151,46 @@ static void release_blank(struct transfer_encoder *e, bool literal, struct buf *
     e->held_len = 0;
 }
 
+static bool is_literal(uint8_t c)
+{
+    return c > ' ' && c <= '~' && c != '=';
+}
+
+/* Returns how many octets at the front can be copied to the current line as they are. */
+static size_t literal_run(const struct transfer_encoder *e, struct slice in)
+{
+    size_t run = 0;
+
+    for (size_t i = 0; i < in.len && e->column + i + 1 < QUOTED_LINE; i++) {
+        if (is_literal(in.p[i]))
+            run = i + 1;
+        else if (in.p[i] != ' ')
+            break;
+    }
+    return run;
+}
+
 static void encode_quoted(struct transfer_encoder *e, struct slice in, struct buf *out)
 {
     for (size_t i = 0; i < in.len; i++) {
         const uint8_t c = in.p[i];
+        size_t run;
 
         if (c == '\r')
             continue;
         release_blank(e, c != '\n', out);
-        if (c == '\n')
+        run = literal_run(e, slice_from(in, i));
+        if (run) {
+            buf_append(out, in.p + i, run);
+            e->column += run;
+            i += run - 1;
+        } else if (c == '\n') {
             break_line(e, "\r\n", out);
-        else if (c == ' ' || c == '\t')
+        } else if (c == ' ' || c == '\t') {
             e->held[e->held_len++] = c;
-        else
-            put_quoted(e, c, c > ' ' && c <= '~' && c != '=', out);
+        } else {
+            put_quoted(e, c, is_literal(c), out);
+        }
     }
 }
 

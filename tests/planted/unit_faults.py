@@ -36,8 +36,8 @@ BY_TEST = {
     },
     'mime-write': {
         'a line of 999 octets goes unencoded': [
-            ('src/internet/mime/write_text.c', '++lines->column > MIME_LINE_MAX',
-             'lines->column++ > MIME_LINE_MAX')],
+            ('src/internet/mime/write_text.c', 'lines->column > MIME_LINE_MAX',
+             'lines->column > MIME_LINE_MAX + 1')],
     },
     'mime-read': {
         'a tab spoils a soft line break': [

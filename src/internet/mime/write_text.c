@@ -4,17 +4,36 @@
  * that declare both, and whole text parts. */
 #include "internet/mime/write.h"
 
-static void count(struct mime_lines *lines, uint8_t c)
+/* Counts the special octets up to the next line ending or NUL, and returns the length of that run.
+ */
+static size_t scan_run(struct mime_lines *lines, struct slice in)
 {
-    if (lines->matched == lines->column && lines->matched < lines->delimiter.len &&
-        c == lines->delimiter.p[lines->matched] && ++lines->matched == lines->delimiter.len)
-        lines->has_delimiter = true;
-    if (++lines->column > MIME_LINE_MAX)
-        lines->too_long = true;
-    lines->len++;
-    lines->beyond_ascii += c > 0x7f;
-    lines->controls += (c < ' ' && c != '\t') || c == 0x7f;
-    lines->after_cr = false;
+    for (size_t i = 0; i < in.len; i++) {
+        const uint8_t c = in.p[i];
+
+        if (c >= ' ' && c < 0x7f)
+            continue;
+        if (!c || c == '\r' || c == '\n')
+            return i;
+        lines->beyond_ascii += c > 0x7f;
+        lines->controls += c <= 0x7f && c != '\t';
+    }
+    return in.len;
+}
+
+static void extend_line(struct mime_lines *lines, struct slice run)
+{
+    const struct slice unmatched = slice_from(lines->delimiter, lines->matched);
+    const size_t overlap = run.len < unmatched.len ? run.len : unmatched.len;
+
+    if (lines->matched == lines->column && overlap && memcmp(run.p, unmatched.p, overlap) == 0) {
+        lines->matched += overlap;
+        lines->has_delimiter |= overlap == unmatched.len;
+    }
+    lines->column += run.len;
+    lines->too_long |= lines->column > MIME_LINE_MAX;
+    lines->len += run.len;
+    lines->after_cr &= run.len == 0;
 }
 
 static void end_line(struct mime_lines *lines, uint8_t c, struct buf *out)
@@ -33,10 +52,9 @@ void mime_lines_add(struct mime_lines *lines, struct slice in, struct buf *out)
     if (!slice_present(lines->delimiter))
         lines->delimiter = SLICE_LIT("--" MIME_BOUNDARY_PREFIX);
     while (in.len) {
-        size_t run = 0;
+        const size_t run = scan_run(lines, in);
 
-        while (run < in.len && in.p[run] && in.p[run] != '\r' && in.p[run] != '\n')
-            count(lines, in.p[run++]);
+        extend_line(lines, slice_sub(in, 0, run));
         if (out)
             buf_append(out, in.p, run);
         if (run < in.len && in.p[run])

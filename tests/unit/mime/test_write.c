@@ -146,13 +146,20 @@ static void encodings_do_not_depend_on_blocks(void **state)
     expect_encoded(TRANSFER_QUOTED_PRINTABLE, "ü = a  \nb\t", "=C3=BC =3D a =20\r\nb\t=\r\n");
     expect_encoded(TRANSFER_QUOTED_PRINTABLE, A19 A19 A19 "1234567890123456=\n",
                    A19 A19 A19 "1234567890123456=\r\n=3D\r\n");
+    expect_encoded(TRANSFER_QUOTED_PRINTABLE, A19 A19 A19 "1234 67890 234567 b c \n",
+                   A19 A19 A19 "1234 67890 234567 =\r\nb c=20\r\n");
+    expect_encoded(TRANSFER_QUOTED_PRINTABLE, A19 A19 A19 "123456789012345678\n" A19 "\t.\n",
+                   A19 A19 A19 "123456789012345678\r\n" A19 "\t.\r\n");
 }
 
 static enum transfer_encoding encoding_of(const char *in, bool last)
 {
-    struct mime_lines lines = {0};
+    struct mime_lines lines = {0}, by_octet = {0};
 
     mime_lines_add(&lines, slice_str(in), NULL);
+    for (const char *p = in; *p; p++)
+        mime_lines_add(&by_octet, slice_make(p, 1), NULL);
+    assert_int_equal(mime_lines_encoding(&by_octet, last), mime_lines_encoding(&lines, last));
     return mime_lines_encoding(&lines, last);
 }
 
@@ -163,6 +170,7 @@ static void a_text_is_encoded_only_if_it_must(void **state)
     assert_int_equal(encoding_of(repeated("a", 998), false), TRANSFER_QUOTED_PRINTABLE);
     assert_int_equal(encoding_of("no line end", true), TRANSFER_QUOTED_PRINTABLE);
     assert_int_equal(encoding_of("-- \nx--=_\n", true), TRANSFER_7BIT);
+    assert_int_equal(encoding_of("-x-=_\n--=\n_\n", true), TRANSFER_7BIT);
     assert_int_equal(encoding_of("a\r--=_x\n", true), TRANSFER_QUOTED_PRINTABLE);
     assert_int_equal(encoding_of("Viele Grüße aus dem Werk\n", true), TRANSFER_QUOTED_PRINTABLE);
     assert_int_equal(encoding_of("Привет\n", true), TRANSFER_BASE64);
