@@ -36,14 +36,18 @@ class Run(NamedTuple):
         return [best(costs) for costs in zip(*([work() for work in works] for _ in range(self.rounds)))]
 
 
+def empty_mailbox(site: Site) -> None:
+    site.ctl('mailbox', 'delete', CAROL, '--filter', 'read:no')
+
+
 def quota(run: Run) -> Iterator[Ratio | Target]:
     """Setting the quota is a change of the configuration, so the cost of a first message is included."""
     def deliver(site: Site, size: str, recipient: str, bursts: int, count: int) -> Callable[[], Cost]:
         def work() -> Cost:
             meter = site.meter(P1)
             site.set_quota(size)
-            for _ in range(bursts):
-                time.sleep(PAUSE)
+            for burst in range(bursts):
+                time.sleep(PAUSE if burst else 0)
                 with meter.timed():
                     site.load(recipient, count)
             return meter.cost
@@ -71,7 +75,7 @@ def message_with(site: Site, parts: int, size: int) -> Iterator[str]:
                        with_attachments(CAROL, [site.draw.randbytes(size) for _ in range(parts)]))
     [entry] = arrived()
     yield f'{MAIL}/inbox/{entry["id"]}'
-    site.ctl('mailbox', 'delete', CAROL, entry['id'])
+    site.delete_entries(CAROL, [entry])
 
 
 def download(connection: Connection, entry: str, part: int, size: int) -> None:
@@ -122,7 +126,7 @@ def sending_rate(run: Run) -> Iterator[Ratio | Target]:
         return meter.cost._replace(elapsed=sent['seconds']).times(1 / count)
 
     def with_api(tokens: list[str]) -> Cost:
-        meter, arrived, browser = site.meter(API), site.arrivals(BOB), console.Client(site.admin)
+        meter, arrived, browser = site.meter(API), site.arrivals(CAROL), console.Client(site.admin)
         with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
             clients = [applications.Client(browser.connect().sock, token) for token in tokens]
             for client in clients:
@@ -132,10 +136,11 @@ def sending_rate(run: Run) -> Iterator[Ratio | Target]:
         expect(len(arrived()), each * CLIENTS, 'delivered messages')
         return meter.cost.times(1 / (each * CLIENTS))
 
-    site, each, recipient = run.large, 2 * run.count, run.large.here.user(BOB)
+    site, each, recipient = run.large, 2 * run.count, run.large.here.user(CAROL)
     body = json.dumps({'to': [recipient], 'subject': 'Order', 'text': site.text(KIB)}).encode()
     tokens = [site.mta.ctl('token', 'create', f'sender{n}', ALICE)['token'] for n in range(CLIENTS)]
     p3, one, ten = run.alternate(with_p3, lambda: with_api(tokens[:1] * CLIENTS), lambda: with_api(tokens))
+    empty_mailbox(site)
     for name, cost in ('one token', one), ('ten tokens', ten):
         yield Ratio.of(f'ten clients send (mail API, {name}): to P3', cost, p3)
         yield Target(f"the mail API's rate of sending, to P3's: {name}", p3.elapsed / cost.elapsed, 0.25,
@@ -146,7 +151,7 @@ def deletion(run: Run) -> Iterator[Ratio | Target]:
     site, meter = run.large, run.large.meter(CTL)
     site.load(site.here.user(CAROL), DELETIONS, '-c', 10)
     with meter.timed():
-        site.ctl('mailbox', 'delete', CAROL, '--filter', 'read:no')
+        empty_mailbox(site)
     expect(site.mta.entries(CAROL), [], 'remaining entries')
     yield Target(f'flushes for {DELETIONS:,} deletions by filter', meter.cost.flushes, 50)
 
