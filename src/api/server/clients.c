@@ -12,6 +12,7 @@ struct client {
     struct list link;
     int fd;
     bool viewer;
+    bool is_surplus; /* It came when all connections were taken, and only gets a refusal. */
     bool target_too_long;
     bool asks;         /* a request is worked on */
     int64_t silent_ms; /* since when none is */
@@ -21,6 +22,20 @@ struct client {
 static void hang_up(const struct client *client)
 {
     shutdown(client->fd, SHUT_RDWR);
+}
+
+/* A surplus client stays connected until its request can be refused. To keep the queue of the
+ * listener moving, the oldest ones are closed without an answer if there are many. */
+static void limit_surplus(struct admin *admin)
+{
+    size_t count = 0;
+
+    LIST_FOR(const struct client, client, &admin->clients, link)
+        count += client->is_surplus;
+    LIST_FOR(const struct client, client, &admin->clients, link) {
+        if (client->is_surplus && count-- > ADMIN_REFUSED)
+            hang_up(client);
+    }
 }
 
 static void arrived(struct admin *admin, struct MHD_Connection *connection, void **context)
@@ -36,18 +51,24 @@ static void arrived(struct admin *admin, struct MHD_Connection *connection, void
     client->viewer = admin_peer_is_viewer(admin, connection);
     client->silent_ms = clock_ms();
     list_push_back(&admin->clients, &client->link);
+    client->is_surplus = admin->connected == ADMIN_CONNECTIONS ||
+                         (client->viewer && admin->viewers == ADMIN_VIEWERS);
+    if (client->is_surplus) {
+        limit_surplus(admin);
+        return;
+    }
     admin->connected++;
     admin->viewers += client->viewer;
-    if (admin->connected > ADMIN_CONNECTIONS || (client->viewer && admin->viewers > ADMIN_VIEWERS))
-        hang_up(client);
 }
 
 static void left(struct admin *admin, struct client *client)
 {
     if (!client)
         return;
-    admin->connected--;
-    admin->viewers -= client->viewer;
+    if (!client->is_surplus) {
+        admin->connected--;
+        admin->viewers -= client->viewer;
+    }
     list_remove(&client->link);
     free(client);
 }
@@ -88,6 +109,24 @@ bool admin_client_target_is_too_long(struct MHD_Connection *connection)
     const struct client *client = client_of(connection);
 
     return client && client->target_too_long;
+}
+
+bool admin_client_refuse_surplus(struct admin_reply *reply)
+{
+    const struct client *client = client_of(reply->connection);
+    bool is_viewer_limit;
+
+    if (!client || !client->is_surplus)
+        return false;
+    is_viewer_limit = client->viewer && reply->admin->connected < ADMIN_CONNECTIONS;
+    admin_reply_error(reply, X4_EBUSY,
+                      "all %d control connections of x400d%s are in use; try again, or stop "
+                      "clients that keep theirs open, such as x400ctl events --follow",
+                      is_viewer_limit ? ADMIN_VIEWERS : ADMIN_CONNECTIONS,
+                      is_viewer_limit ? " for read-only users" : "");
+    if (reply->response)
+        MHD_add_response_header(reply->response, MHD_HTTP_HEADER_CONNECTION, "close");
+    return true;
 }
 
 void admin_client_asks(struct MHD_Connection *connection, bool asks)

@@ -28,6 +28,8 @@ void admin_client_asks(struct MHD_Connection *connection, bool asks);
  * admin_client_target_is_too_long() returns the result. */
 void *admin_client_names_target(void *ctx, const char *target, struct MHD_Connection *connection);
 bool admin_client_target_is_too_long(struct MHD_Connection *connection);
+/* If the client came when all connections were taken, sends an error reply and returns true. */
+bool admin_client_refuse_surplus(struct admin_reply *reply);
 /* Closes idle connections. */
 void admin_clients_check(struct admin *admin);
 /* Returns the clock_ms() time at which admin_clients_check() is due, or INT64_MAX if there are no

@@ -188,6 +188,9 @@ enum MHD_Result admin_handle(void *ctx, struct MHD_Connection *connection, const
         if (!request)
             return MHD_NO;
         *con_cls = request;
+        /* This refusal waits for the end of the body, so that the client is certain to read it. */
+        if (admin_client_refuse_surplus(&request->reply))
+            return MHD_YES;
         admin_client_asks(connection, true);
         begin_request(request, method, url);
         return request->reply.finished ? answer(request) : MHD_YES;

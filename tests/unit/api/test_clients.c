@@ -103,38 +103,33 @@ static void who_waits_for_an_answer_stays(void **state)
 
 /* ---- many of them ---------------------------------------------------------------------------- */
 
-/* How many of them the server has closed, when it has closed enough or taken its time. */
-static int count_closed(const int fd[MANY])
+/* Whether a request on this connection is refused because of this limit. */
+static bool is_refused(int fd, const char *limit)
 {
-    bool closed[MANY] = {false};
-    int count = 0;
+    static const char request[] = "POST /v1/probes HTTP/1.1\r\nHost: localhost\r\n"
+                                  "Content-Length: 2\r\n\r\n{}";
+    char answer[2048] = "";
 
-    for (int left = WAIT_MS; left > 0 && count < MANY - ADMIN_VIEWERS; left--) {
-        for (int i = 0; i < MANY; i++) {
-            if (!closed[i] && is_closed(fd[i], 0)) {
-                closed[i] = true;
-                count++;
-            }
-        }
-        poll(NULL, 0, 1);
-    }
-    for (int i = 0; i < MANY; i++) /* and no more than that */
-        count += !closed[i] && is_closed(fd[i], 1);
-    return count;
+    send(fd, request, strlen(request), MSG_NOSIGNAL);
+    recv(fd, answer, sizeof(answer) - 1, MSG_WAITALL); /* until the server closes */
+    return strstr(answer, "HTTP/1.1 503") && strstr(answer, limit);
 }
 
-/* As nobody: MANY connections that are kept; how many the server closes. */
+/* As nobody: MANY connections that are kept; how many the server refuses. */
 static int keep_many(const struct fake_scene *s, int ready, int leave)
 {
     int fd[MANY];
-    int refused;
+    int refused = 0;
     char c;
 
     if (setgid(NOBODY) || setuid(NOBODY))
         return -1;
     for (int i = 0; i < MANY; i++)
         fd[i] = http_connect(s->socket);
-    refused = count_closed(fd);
+    for (int i = ADMIN_VIEWERS; i < MANY; i++)
+        refused += is_refused(fd[i], "all 32 control connections of x400d for read-only users");
+    for (int i = 0; i < ADMIN_VIEWERS; i++)
+        refused += is_closed(fd[i], 0);
     if (write(ready, "", 1) != 1 || read(leave, &c, 1) < 0)
         return -1;
     return refused;
@@ -180,7 +175,7 @@ static void one_too_many_is_sent_away(void **state)
 
     for (int i = 0; i <= ADMIN_CONNECTIONS; i++)
         fd[i] = client(s, "");
-    assert_true(is_closed(fd[ADMIN_CONNECTIONS], WAIT_MS));
+    assert_true(is_refused(fd[ADMIN_CONNECTIONS], "all 64 control connections of x400d are"));
     assert_false(is_closed(fd[0], 0));
     close(fd[0]);
     for (int left = WAIT_MS; left > 0 && status_of(s) != 200; left--)
@@ -190,12 +185,29 @@ static void one_too_many_is_sent_away(void **state)
         close(fd[i]);
 }
 
+/* Clients that wait for their refusal must not fill the server. */
+static void silent_surplus_clients_make_room(void **state)
+{
+    enum { COUNT = ADMIN_CONNECTIONS + 2 * ADMIN_TURNED_AWAY };
+    int fd[COUNT];
+
+    for (int i = 0; i < COUNT; i++)
+        fd[i] = client(*state, "");
+    assert_true(is_closed(fd[ADMIN_CONNECTIONS], WAIT_MS));
+    assert_true(is_refused(fd[COUNT - 1], "all 64 control connections"));
+    assert_false(is_closed(fd[0], 0));
+    for (int i = 0; i < COUNT; i++)
+        close(fd[i]);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(who_asks_nothing_is_sent_away, fake_scene_set_up,
                                         fake_scene_tear_down),
         cmocka_unit_test_setup_teardown(who_waits_for_an_answer_stays, fake_scene_set_up,
+                                        fake_scene_tear_down),
+        cmocka_unit_test_setup_teardown(silent_surplus_clients_make_room, fake_scene_set_up,
                                         fake_scene_tear_down),
         cmocka_unit_test_setup_teardown(one_too_many_is_sent_away, fake_scene_set_up,
                                         fake_scene_tear_down),

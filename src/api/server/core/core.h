@@ -23,8 +23,9 @@ enum {
     ADMIN_PIECE_MAX = 64 * 1024 * 1024,
     ADMIN_STREAM_BLOCK = 64 * 1024,
     ADMIN_CONNECTIONS = 64,
-    ADMIN_TURNED_AWAY = 16, /* besides: those that are being closed because they are too many */
     ADMIN_VIEWERS = 32,     /* of these, of clients that may only look */
+    ADMIN_TURNED_AWAY = 32, /* besides: those that are being closed because they are too many */
+    ADMIN_REFUSED = 16,     /* of those, the newest, which are told why */
     ADMIN_SILENT_MS = 30 * 1000, /* from connecting, or the last answer, to a request's head */
     ADMIN_USER_MAX = 320,        /* octets of the name of who asks */
     /* Within a request. A client may write to a pager, or relay a download over a slow link. */
@@ -101,7 +102,7 @@ struct admin {
     int64_t next_due_request_ms; /* when to call the backend's due_request() again */
     struct list clients;
     unsigned viewers;   /* of these, may only look */
-    unsigned connected; /* all clients */
+    unsigned connected; /* all clients that are served */
     struct list followers;
     int64_t next_poll_ms;
     struct list local_requests; /* those whose answers can go on */
