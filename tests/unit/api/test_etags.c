@@ -50,6 +50,19 @@ static void only_the_present_revision_matches(void **state)
     ask(*state, "PUT" MAILBOX, condition, 412);
 }
 
+static void a_tag_that_a_proxy_has_weakened_matches_too(void **state)
+{
+    json_int_t revision;
+    char condition[96];
+
+    ask(*state, "PUT" MAILBOX, "", 200);
+    revision = ask(*state, "GET" MAILBOX, "", 200);
+    snprintf(condition, sizeof(condition), "If-Match: W/\"%lld\"\r\n", revision - 1);
+    ask(*state, "DELETE" MAILBOX, condition, 412);
+    snprintf(condition, sizeof(condition), "If-Match: W/\"%lld\"\r\n", revision);
+    ask(*state, "DELETE" MAILBOX, condition, 200);
+}
+
 #define CASE(test) cmocka_unit_test_setup_teardown(test, fake_scene_set_up, fake_scene_tear_down)
 
 int main(void)
@@ -57,6 +70,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(a_star_stands_for_an_object_that_exists),
         CASE(only_the_present_revision_matches),
+        CASE(a_tag_that_a_proxy_has_weakened_matches_too),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -63,7 +63,7 @@ void admin_get_object(struct request *request)
 }
 
 /* Whether the revision is in this list of ETags. Revision 0 means that the object does not exist.
- */
+ * A proxy that compresses a response marks its ETag as weak, but the revision is still exact. */
 static bool is_listed(const char *list, int64_t revision)
 {
     char etag[ETAG_SIZE];
@@ -71,8 +71,9 @@ static bool is_listed(const char *list, int64_t revision)
     make_etag(revision, etag);
     while (revision && *list) {
         const struct slice item = slice_make(list, strcspn(list, ", \t"));
+        const struct slice tag = slice_has_prefix(item, "W/") ? slice_from(item, 2) : item;
 
-        if (slice_eq(item, SLICE_LIT("*")) || slice_eq(item, slice_str(etag)))
+        if (slice_eq(item, SLICE_LIT("*")) || slice_eq(tag, slice_str(etag)))
             return true;
         list += item.len + strspn(list + item.len, ", \t");
     }
