@@ -148,7 +148,7 @@ int mixer_to_internet(const struct mixer *m, const struct mixer_object *object,
 
 /* Exports a stored message or report as a single Internet message, regardless of its recipients.
  * Content that cannot be converted is rendered as text and also attached. m->is_export must be set.
- * Only the sink's write() callback is used. */
+ * Only the sink's write() callback is used. Returns X4_ELIMIT if the heading is too large. */
 int mixer_export(const struct mixer *m, const struct mixer_object *object,
                  const struct mixer_mail_sink *sink);
 

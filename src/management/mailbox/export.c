@@ -17,7 +17,6 @@
 #include <time.h>
 
 #define NO_DOMAIN "x400.invalid"
-#define TOO_LARGE "it is larger than 64 MiB or too complex; export it as BER"
 
 struct mail_export {
     struct task task;
@@ -62,9 +61,23 @@ static int convert(struct mail_export *e, struct store *reader, const struct sto
                         &(struct mixer_mail_sink){.write = collect, .ctx = &e->eml});
 }
 
+/* Returns NULL unless the fault lies in the message, which can then still be exported as BER. */
+static const char *why_unconvertible(const struct mail_export *e)
+{
+    if (e->fault == X4_EUNSUPP)
+        return "it has no form as Internet mail; export it as BER";
+    if (e->fault != X4_ELIMIT)
+        return NULL;
+    if (e->mail.object.content_len > CONTROL_CONTENT_MAX)
+        return "it is larger than 64 MiB; export it as BER";
+    return "its subject or other heading fields are too long for Internet mail, or it has too many "
+           "body parts; export it as BER";
+}
+
 static void put_into_mbox(struct mail_export *e, const struct store_delivery *entry)
 {
     const time_t time = entry->delivered_ms / SECOND_MS;
+    const char *why = why_unconvertible(e);
     char date[CONTROL_TEXT];
     struct tm tm;
 
@@ -74,7 +87,7 @@ static void put_into_mbox(struct mail_export *e, const struct store_delivery *en
     if (e->fault)
         buf_printf(&e->mbox,
                    "From: left-out@" NO_DOMAIN "\nSubject: Entry %lld was not exported: %s\n\n",
-                   (long long)entry->id, e->fault == X4_ELIMIT ? TOO_LARGE : x4_strerror(e->fault));
+                   (long long)entry->id, why ? why : x4_strerror(e->fault));
     for (struct slice rest = buf_view(&e->eml); rest.len && !e->fault;) {
         const struct slice line = slice_trim(slice_take_until(&rest, '\n'), "\r");
 
@@ -83,11 +96,6 @@ static void put_into_mbox(struct mail_export *e, const struct store_delivery *en
         buf_u8(&e->mbox, '\n');
     }
     buf_u8(&e->mbox, '\n');
-}
-
-static bool is_unconvertible_item(const struct mail_export *e)
-{
-    return e->queued.object_id && e->fault == X4_EUNSUPP;
 }
 
 static int read_next(struct store *reader, void *ctx)
@@ -112,7 +120,7 @@ static int read_next(struct store *reader, void *ctx)
     if (e->fault == X4_EAGAIN)
         return e->fault;
     /* An EML export cannot skip its only entry. send_eml() explains these faults. */
-    if (!e->search && e->fault != X4_ELIMIT && !is_unconvertible_item(e))
+    if (!e->search && !why_unconvertible(e))
         return e->fault;
     return e->mbox.error;
 }
@@ -229,7 +237,7 @@ static void send_eml(void *ctx)
 {
     struct mail_export *e = ctx;
 
-    if (is_unconvertible_item(e)) {
+    if (e->queued.object_id && e->fault == X4_EUNSUPP) {
         task_refuse(e, X4_ESTATE,
                     "item %lld cannot be converted to Internet mail in full; export it as BER, and "
                     "inspect it with x400dump",
@@ -237,7 +245,8 @@ static void send_eml(void *ctx)
         return;
     }
     if (e->fault) {
-        task_refuse(e, e->fault, TOO_LARGE);
+        task_refuse(e, e->fault == X4_ELIMIT ? X4_ELIMIT : X4_ESTATE,
+                    "the message cannot be exported: %s", why_unconvertible(e));
         return;
     }
     admin_reply_pieces(e->task.reply,

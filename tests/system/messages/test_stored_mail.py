@@ -300,6 +300,18 @@ def test_an_export_names_what_is_too_large_and_goes_on(world, tmp_path):
     assert status and 'larger than 64 MiB' in said
 
 
+def test_an_export_names_a_subject_that_is_too_long(world, tmp_path):
+    mta, file = world.single(), tmp_path / 'file'
+    file.write_bytes(ipm(heading=[tlv(0xa8, tlv(0x14, b'word ' * 1_000_000))]))
+    mta.ctl('send', '--from', mta.place.user('ann'), '--to', mta.place.user('bob'), '--content', file,
+            '--content-type', '22')
+    wait_for(lambda: mta.entries('bob'), 'the message is delivered')
+    status, _, said = mta.run('mailbox', 'export', 'bob', 'first', '--format', 'eml')
+    assert status == 1 and 'its subject or other heading fields are too long' in said
+    assert mta.run('mailbox', 'export', 'bob', '--format', 'mbox', '--output', file)[0] == 1
+    assert b'was not exported: its subject' in file.read_bytes()
+
+
 def test_a_mistaken_export_says_what_to_do(world, tmp_path):
     mta, out = world.single(), tmp_path / 'out.eml'
     export = 'archive', 'export', '--format', 'mbox', '--output', out

@@ -206,6 +206,7 @@ int mixer_export(const struct mixer *m, const struct mixer_object *object,
              ipm_open_for_reader(object->content, m->arena, &inner) != X4_OK)
         error = export_as(unwrap_smime, m, object, sink);
     if (error == X4_EUNSUPP)
-        return export_as(show_and_attach, m, object, sink);
-    return error;
+        error = export_as(show_and_attach, m, object, sink);
+    /* show_and_attach() takes any content, unless its heading exceeds the limits of a mail. */
+    return error == X4_EUNSUPP ? X4_ELIMIT : error;
 }
