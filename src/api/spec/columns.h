@@ -51,7 +51,7 @@ static inline const char *api_item_state(const char *typed)
     X("mts-id", envelope_member(q, "mts-id"), "+MTS-ID", table_add_mts_id)                         \
     X("security-label", envelope_member(q, "security-label"), NULL, NULL)                          \
     X("source", envelope_member(q, "source"), NULL, NULL)                                          \
-    X("from", envelope_member(q, "source"), NULL, NULL) /* name used by release 0.1.0 */           \
+    X("from", envelope_member(q, "source"), NULL, NULL) /* the same; scripts may use it */         \
     X("content-length", envelope_member(q, "content-length"), NULL, NULL)                          \
     X("recipients", q->listed ? JSON_NUMBER(mta_recipients_count(q->row->recipients)) : NULL,      \
       NULL, NULL)

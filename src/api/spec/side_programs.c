@@ -6,7 +6,7 @@
 
 #include "api/spec/rights.h"
 
-/* A node of release 0.3.0 requires these rights when a gateway's request is forwarded to it. */
+/* Every gateway reads its settings and reports its status. Its list of requests narrows that. */
 enum { GATEWAY_RIGHTS = API_VIEW | API_OBSERVE };
 
 /* clang-format off */

@@ -94,7 +94,7 @@ declare namespace Api {
     connector: Dn;
     name: string;
     state: ConnectorState;
-    /** The overall Condition. Releases before 0.6.0 omit the optional members. */
+    /** The overall Condition. */
     condition: {
       tone: Tone;
       word: string;

@@ -254,10 +254,7 @@ declare namespace Api {
     comment: string | null;
     /** The revision that this revision rolled back. */
     reverts: Integer | null;
-    /**
-     * True if the revision was created by applying a configuration file. Absent in revisions
-     * created by release 0.2.
-     */
+    /** True if the revision was created by applying a configuration file. Absent if not recorded. */
     'by-file'?: boolean;
     added: Integer;
     changed: Integer;

@@ -19,7 +19,7 @@ declare namespace Api {
 
   interface GatewayCertificate {
     file: string;
-    /** Absent for a gateway older than release 0.7. */
+    /** The start of the validity period. */
     'begins-ms'?: Instant;
     'ends-ms': Instant;
     /** True if the gateway uses TLS only on its non-X.400 side. */

@@ -36,10 +36,7 @@ declare namespace Api {
     connector: Dn;
     name: string;
     removed: boolean;
-    /**
-     * True if some records are damaged or were written by release 0.3, which counted only received
-     * and sent.
-     */
+    /** True if some records are damaged, or have only the counts of received and sent mail. */
     partial: boolean;
     /**
      * received and sent count messages, reports and probes. octets-in and octets-out are their
@@ -51,7 +48,7 @@ declare namespace Api {
     'octets-out': Integer;
     /**
      * Messages by the priority of their envelope. Reports, probes, and traffic that was recorded
-     * before release 0.6 are not included.
+     * without priorities are not included.
      */
     'urgent-in': Integer;
     'normal-in': Integer;

@@ -26,7 +26,7 @@ declare namespace Api {
     'used-ms'?: Instant;
     /** The client's IP address at that time. */
     'used-from'?: string;
-    /** The first use. Absent if it was before release 0.7. */
+    /** The first use. Absent if it was not recorded. */
     'first-used-ms'?: Instant;
     /** The last request that was refused because the token had expired, accurate to a minute. */
     'refused-ms'?: Instant;

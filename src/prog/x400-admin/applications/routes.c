@@ -53,8 +53,7 @@ static enum MHD_Result check_parameter(void *ctx, enum MHD_ValueKind kind, const
     const struct api_param *param = find_parameter(r->route, name);
 
     (void)kind;
-    /* Clients of release 0.7 and 0.8 use this to ask for what is now the only form of a download.
-     */
+    /* Clients written for release 0.8 send this. Every download is exact, so it has no effect. */
     if (r->route == API_ROUTE(mail_get_part) && strcmp(name, "exact") == 0)
         return MHD_YES;
     if (!param)
