@@ -406,7 +406,7 @@ int ua_find_part(struct slice content, const char *path, struct arena *arena, st
         if (error || i >= c.part_count)
             return error ? error : X4_ENOTFOUND;
         if (!*end) {
-            *out = (struct ua_part){&c.parts[i], i};
+            *out = (struct ua_part){&c.parts[i], i, c.part_count};
             return X4_OK;
         }
         if (*end != '.' || !is_forwarded(&c.parts[i]))
@@ -419,15 +419,27 @@ int ua_find_part(struct slice content, const char *path, struct arena *arena, st
     return X4_ENOTFOUND;
 }
 
-int ua_extract(struct slice content, const char *path, struct arena *arena, struct ua_download *out)
+bool ua_find_sibling(struct ua_part *found, const char *found_path, const char *path)
 {
-    struct ua_part found;
-    const int error = ua_find_part(content, path, arena, &found);
+    const char *dot = strrchr(found_path, '.');
+    const size_t parent_len = dot ? (size_t)(dot + 1 - found_path) : 0;
+    size_t index;
+    char *end;
 
-    if (error)
-        return error;
-    *out = (struct ua_download){.name = ipm_file_name(found.part, found.index, arena)};
+    if (strncmp(path, found_path, parent_len) != 0 || !ascii_is_digit((uint8_t)path[parent_len]))
+        return false;
+    index = strtoul(path + parent_len, &end, 10) - 1;
+    if (*end || index >= found->count)
+        return false;
+    found->part = found->part - found->index + index;
+    found->index = index;
+    return true;
+}
+
+int ua_extract(const struct ua_part *found, struct arena *arena, struct ua_download *out)
+{
+    *out = (struct ua_download){.name = ipm_file_name(found->part, found->index, arena)};
     if (!out->name)
         return X4_ENOMEM;
-    return ipm_extract_verbatim(found.part, arena, &out->data);
+    return ipm_extract_verbatim(found->part, arena, &out->data);
 }

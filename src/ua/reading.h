@@ -32,17 +32,20 @@ json_t *ua_edi_json(const struct edim_opened *edi);
 struct ua_part {
     const struct ipm_opened_part *part;
     size_t index; /* the position in the enclosing body, starting at 0 */
+    size_t count; /* of the parts in that body */
 };
 
 /* Finds a body part by the path that a Reading and ipm_show() give: "2", or "2.1" within a
  * forwarded message. The parts of a notification are those of the message that it returns. Returns
  * X4_ENOTFOUND if there is no such part. */
 int ua_find_part(struct slice content, const char *path, struct arena *arena, struct ua_part *out);
+/* Moves *found from the part at found_path to the part at path, without opening the content again.
+ * Returns false, and changes nothing, unless both parts are in the same body. */
+bool ua_find_sibling(struct ua_part *found, const char *found_path, const char *path);
 
 struct ua_download {
     const char *name;
     struct ipm_verbatim data; /* has a charset only for a text */
 };
-/* Finds a body part like ua_find_part(), and extracts it with ipm_extract_verbatim(). */
-int ua_extract(struct slice content, const char *path, struct arena *arena,
-               struct ua_download *out);
+/* Extracts a body part with ipm_extract_verbatim(). */
+int ua_extract(const struct ua_part *found, struct arena *arena, struct ua_download *out);

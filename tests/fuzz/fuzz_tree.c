@@ -48,12 +48,14 @@ static void check_parts(struct slice in, const json_t *reading)
     const json_t *parts = json_object_get(reading, "parts");
     const json_t *last = json_array_get(parts, json_array_size(parts) - 1);
     struct ua_download download;
+    struct ua_part found;
     struct arena arena;
 
     if (!last)
         return;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (ua_extract(in, json_string_value(json_object_get(last, "path")), &arena, &download) ||
+    if (ua_find_part(in, json_string_value(json_object_get(last, "path")), &arena, &found) ||
+        ua_extract(&found, &arena, &download) ||
         download.data.octets.len != number_of(last, "length"))
         abort();
     arena_free(&arena);

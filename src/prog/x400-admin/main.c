@@ -14,8 +14,8 @@
 #include "prog/x400-admin/http/connection_limits.h"
 #include "prog/x400-admin/http/http.h"
 #include "prog/x400-admin/https/https.h"
+#include "prog/x400-admin/mail/kept_sandboxes.h"
 #include "prog/x400-admin/mail/sandbox_job.h"
-#include "prog/x400-admin/mail/shared_sandbox.h"
 #include "prog/x400-admin/setup.h"
 #include "prog/x400-admin/upstream/upstream.h"
 
@@ -50,7 +50,7 @@ static const char usage[] =
 
 static const struct sandbox_params sandboxes = {
     .serve = job_serve,
-    .at_once = SANDBOXES,
+    .at_once = SANDBOXES + KEPT_SANDBOXES,
     .cpu_s = 3,
     .life_s = 600, /* A sandbox must live until x400d has taken all copies of a message. */
     .silence_s = 30,
@@ -138,7 +138,7 @@ static int run_until_stopped(struct console *c, const struct watches *watches)
             log_reopen(c->log);
         clients_close_slow(conf_int(&c->conf.top, "request-timeout") * 1000);
         account_sync_sweep_sessions(c);
-        shared_sandbox_close_idle();
+        kept_sandboxes_close_idle();
         call_close_idle_connections();
         if (c->tls)
             https_renew(c);

@@ -40,6 +40,9 @@ static const struct limiter_params downloads = {.slots = 8, .per_owner = 4};
 /* A large message takes up to 48 MiB while it is parsed and composed. The others wait unread. */
 static const struct limiter_params uploads = {.slots = 2, .per_owner = 1, .wait_ms = 60000};
 
+static const struct limiter_params sandboxes = {
+    .slots = SANDBOXES, .per_owner = SANDBOXES, .wait_ms = 30000};
+
 /* Applications have their own share of each resource, so that they cannot displace the users of
  * the web console. */
 static const struct limiter_params token_checks = {.slots = 6, .per_owner = 4, .wait_ms = 10000};
@@ -89,6 +92,7 @@ int console_configure(struct console *c, const char *file)
     limiter_init(&c->application_calls, application_calls);
     limiter_init(&c->application_connections, application_connections);
     limiter_init(&c->uploads, uploads);
+    limiter_init(&c->sandboxes, sandboxes);
     limiter_init(&c->application_downloads, application_downloads);
     limiter_init(&c->application_uploads, application_uploads);
     limiter_init(&c->application_sandboxes, application_sandboxes);

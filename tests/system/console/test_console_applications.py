@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import shutil
+import signal
 
 import jsonschema
 import pytest
@@ -166,6 +167,58 @@ def test_concurrent_senders_do_not_get_each_others_messages(ann, bob):
         n, message = sent.index(entry['mts-id']), entry['message']
         assert (message['subject'], message.get('text', '').count('x')) == (str(n), 5000 * n)
         assert ('S=ann', 'S=bob')[n % 2] in message['from']['address']
+
+
+def sandboxes(console):
+    """The IDs of the sandbox processes that are alive."""
+    def children(pid):
+        return pathlib.Path(f'/proc/{pid}/task/{pid}/children').read_text().split()
+
+    [server] = children(console.process.pid)
+    return {int(pid) for pid in children(server)
+            if pathlib.Path(f'/proc/{pid}/stat').read_text().rsplit(')', 1)[1].split()[0] != 'Z'}
+
+
+def test_each_token_keeps_a_sandbox_of_its_own_for_sending(console, bob):
+    senders = [Application.create(console, f'app{n}', 'ann') for n in range(10)]
+    for count, sender in enumerate(senders, 1):
+        sender.send(to=['bob'], text='first')
+        assert len(sandboxes(console)) == count
+    started = sandboxes(console)
+    for sender in senders * 2:
+        sender.send(to=['bob'], text='next')
+    assert sandboxes(console) == started
+    for pid in started:
+        os.kill(pid, signal.SIGKILL)
+    senders[0].send(to=['bob'], text='last')
+    wait_for(lambda: len(bob.ids()) == 31, 'each message arrives once')
+
+
+def test_a_content_is_loaded_once_for_all_its_parts(console, ann, bob):
+    def download(application, entry, path):
+        return application.ask('GET', f'inbox/{entry}/part', path=path)
+
+    files = [bytes([n]) * 3000 for n in range(30)]
+    for batch in files, [b'other' * 20000]:  # too large for a kept sandbox
+        ann.send(to=['bob'], text='t', attachments=[attachment('a', octets) for octets in batch])
+    first, second = wait_for(lambda: len(bob.ids()) == 2 and bob.ids(), 'both messages arrive')
+    wait_for(lambda: not sandboxes(console), 'the sandboxes that composed them have ended')
+    assert download(bob, first, 1).body.strip() == b't'
+    [sandbox] = sandboxes(console)
+    assert [download(bob, first, n + 2).body for n in range(30)] == files
+    assert sandboxes(console) == {sandbox}
+    assert len(console.mta.events(20210)) == 31
+
+    # Neither another message nor another token gets this sandbox.
+    assert download(bob, second, 2).body == b'other' * 20000
+    assert download(Application.create(console, 'twin', 'bob'), first, 2).body == files[0]
+    assert len(sandboxes(console)) == 3
+    os.kill(sandbox, signal.SIGKILL)
+    assert download(bob, first, 3).body == files[1]
+    assert download(bob, first, 32).status == 404
+    assert download(bob, first, 4).body == files[2]
+    bob.call('DELETE', f'inbox/{first}')
+    assert download(bob, first, 4).status == 404
 
 
 def test_one_request_gives_the_status_of_all_recipients(console, ann):

@@ -3,6 +3,7 @@
 import http.client
 import io
 import json
+import socket
 import sqlite3
 import tarfile
 
@@ -10,7 +11,7 @@ import pytest
 
 from harness.api import Api
 from harness.console import Client, Console, trust
-from harness.mta import wait_for
+from harness.mta import HANGS, wait_for
 from harness.pki import AUTHORITY, Certificate, mta_name, put
 from harness.site import Place, site
 
@@ -88,6 +89,37 @@ def test_downloads_that_break_off_do_not_look_whole(console, tmp_path):
                 download.read()
     mta.start()
     assert state() == {'possible': True, 'last': last}
+
+
+def begin_export_as_nginx_does(line, client):
+    """By default, nginx uses HTTP/1.0, in which only the end of the connection ends an export."""
+    line.sendall(f'GET /export/archive HTTP/1.0\r\nHost: localhost\r\nX-Forwarded-For: 192.0.2.1\r\n'
+                 f'Cookie: {client.headers["Cookie"]}\r\n\r\n'.encode())
+    export = http.client.HTTPResponse(line)
+    export.begin()
+    assert export.status == 200
+    return export
+
+
+@pytest.mark.parametrize('cause', ['x400d is killed', 'x400-admin is killed', 'x400-admin stops'])
+def test_an_export_that_breaks_off_does_not_look_whole_to_a_proxy(console, cause):
+    olga = console.person('olga', 'operator', contents=True)
+    send_large(console.mta)
+    with socket.create_connection(('127.0.0.1', console.port), HANGS) as line:
+        whole = begin_export_as_nginx_does(line, olga).read()
+    assert tarfile.open(fileobj=io.BytesIO(whole)).getnames()[-1] == 'x400-archive/index.jsonl'
+    with socket.create_connection(('127.0.0.1', console.port), HANGS) as line:
+        export = begin_export_as_nginx_does(line, olga)
+        if cause == 'x400d is killed':
+            console.mta.kill()
+        elif cause == 'x400-admin is killed':
+            console.process.kill()
+            console.process.wait()
+            console.start()
+        else:
+            console.stop()
+        with pytest.raises(ConnectionResetError):
+            export.read()
 
 
 def test_all_certificates_with_what_is_wrong(consoles, tmp_path):

@@ -21,17 +21,23 @@ static void a_forwarded_file_is_found_by_its_path(void **state)
     const struct slice content =
         submitted(TO_BOB ",'text':'FYI','forward':{}", with_a_file(), 0, "{}");
     struct ua_download download;
+    struct ua_part found, missing;
 
     (void)state;
     expect_json(ua_reading(content, NOW_MS),
                 "{'kind':'message','from':{'address':'" ANN "'},'id':{'local':'id1'},"
                 "'shortened':false,'parts':[{'text':'FYI'},{'forwarded':{'subject':'Plan','parts':"
                 "[{'text':'See'},{'path':'2.2','name':'a.bin','length':3,'text':null}]}}]}");
-    assert_int_equal(ua_extract(content, "2.2", &arena, &download), X4_OK);
+    assert_int_equal(ua_find_part(content, "2.1", &arena, &found), X4_OK);
+    assert_false(ua_find_sibling(&found, "2.1", "2"));
+    assert_true(ua_find_sibling(&found, "2.1", "2.2"));
+    assert_int_equal(ua_extract(&found, &arena, &download), X4_OK);
     assert_string_equal(download.name, "a.bin");
     assert_same(all_of(&download.data.octets), S("\1\2\3"));
-    for (size_t i = 0; i < COUNT(wrong); i++)
-        assert_int_equal(ua_extract(content, wrong[i], &arena, &download), X4_ENOTFOUND);
+    for (size_t i = 0; i < COUNT(wrong); i++) {
+        assert_int_equal(ua_find_part(content, wrong[i], &arena, &missing), X4_ENOTFOUND);
+        assert_false(ua_find_sibling(&found, "2.2", wrong[i]));
+    }
 }
 
 /* The export of x400ctl converts a text for people, but a download never does. */
@@ -49,7 +55,7 @@ static void expect_export_in_utf8(const char *utf8, enum charset sent_in, bool h
     assert_int_equal(ipm_extract(found.part, IPM_EXTRACT_USUAL, &arena, &exported), X4_OK);
     assert_same(all_of(&exported), slice_str(utf8));
     assert_int_equal(ipm_recoding_warning(found.part, &arena) != NULL, has_warning);
-    assert_int_equal(ua_extract(all_of(&written.content), "1", &arena, &download), X4_OK);
+    assert_int_equal(ua_extract(&found, &arena, &download), X4_OK);
     assert_int_equal(slice_eq(all_of(&download.data.octets), slice_str(utf8)),
                      text_is_ascii(slice_str(utf8)));
 }

@@ -18,7 +18,7 @@
 
 #include <stdatomic.h>
 
-/* Applications also use the shared sandbox, which leaves at least one sandbox for accounts. */
+/* The numbers of sandboxes that may work at a time. */
 enum { APPLICATION_SANDBOXES = 3, SANDBOXES = APPLICATION_SANDBOXES + 2 };
 
 struct console {
@@ -41,8 +41,10 @@ struct console {
     struct poller *poller;
     struct limiter signing_in, hashing, mta_calls, peer_calls, streams, downloads, uploads;
     struct limiter token_checks, application_calls, application_connections;
-    struct limiter application_downloads, application_uploads, application_sandboxes;
+    struct limiter application_downloads, application_uploads, application_sandboxes, sandboxes;
     struct mail_waiters *waiters;
+    /* Changes whenever x400d may have restarted, perhaps with another store. */
+    atomic_uint mta_epoch;
     atomic_size_t held; /* total bytes of request bodies in memory */
     atomic_bool stopping;
 };

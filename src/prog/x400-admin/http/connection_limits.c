@@ -10,8 +10,11 @@
 #include <netinet/tcp.h>
 
 /* libmicrohttpd sees progress only when it can write again. With megabytes waiting in the kernel,
- * a slow download would appear to have stopped. */
-enum { UNSENT_MAX = 64 * 1024 };
+ * a slow download would appear to have stopped.
+ *
+ * poll() blocks at half of this limit, and that half must exceed the largest segment (64 KiB, on
+ * loopback). libmicrohttpd corks the socket, so the kernel holds a partial segment for 200 ms. */
+enum { UNSENT_MAX = 192 * 1024 };
 
 /* There is one list for all listeners, because they share the threads and descriptors of the
  * process. The oldest connection comes first. */
@@ -70,6 +73,16 @@ void clients_remove(struct client *client)
 {
     pthread_mutex_lock(&lock);
     list_remove(&client->link);
+    pthread_mutex_unlock(&lock);
+}
+
+void clients_reset_unframed(void)
+{
+    pthread_mutex_lock(&lock);
+    LIST_FOR(const struct client, client, &clients, link) {
+        if (client->has_unframed_response)
+            net_reset(client->fd);
+    }
     pthread_mutex_unlock(&lock);
 }
 

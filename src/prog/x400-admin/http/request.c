@@ -208,6 +208,7 @@ void reply_discard(struct request *r)
         MHD_destroy_response(r->response);
     r->response = NULL;
     r->more = NULL;
+    r->has_unknown_length = false;
     r->status = 0;
 }
 
@@ -263,6 +264,7 @@ void reply_stream(struct request *r, unsigned status, const char *type, int64_t 
 
     assert(!r->more);
     r->more = more;
+    r->has_unknown_length = length < 0;
     settle(r, status, type,
            MHD_create_response_from_callback(size, STREAM_BLOCK, read_stream, r, NULL));
 }

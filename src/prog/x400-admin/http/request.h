@@ -28,11 +28,12 @@ struct request {
     struct api_call *call;     /* a call to x400d or a peer, which ends with the request */
     json_t *token;             /* the verified Token of an application, or NULL */
     int64_t token_checked_ms;
-    struct limiter_slot *sandbox_slot; /* held by an application from job_open() to job_close() */
+    struct limiter_slot *sandbox_slot, *application_sandbox_slot; /* held during a sandbox's job */
 
     /* The state of a streamed response. These members are released with the request. */
     struct buf unsent;
     reply_more_fn *more;
+    bool has_unknown_length;
     struct limiter_slot *slot;
     void *state;                          /* the handler's private data, from malloc() */
     void (*end)(struct request *request); /* releases the resources in "state"; may be NULL */

@@ -9,27 +9,31 @@
 #include "confine/sandbox.h"
 #include "mts/identifier_text.h"
 #include "prog/x400-admin/accounts/secret.h"
-#include "prog/x400-admin/mail/shared_sandbox.h"
+#include "prog/x400-admin/mail/draft.h"
 #include "prog/x400-admin/proxy/proxy.h"
 #include "ua/json_text.h"
 
-enum { KEY_MAX = 120, KEY_TEXT = 512, SMALL_SUBMISSION_MAX = 256 * 1024 };
+enum { KEY_MAX = 120, KEY_TEXT = 512 };
+enum { SMALL_INPUT_MAX = 64 * 1024, SMALL_SUBMISSION_MAX = 256 * 1024 };
+
+/* The subject of the kept sandboxes that compose. They never see received mail. */
+#define COMPOSING "composing"
 
 struct sending {
     struct request *request;
     struct draft draft;
     const char *key; /* the header Idempotency-Key, or NULL */
     /* Identifies a request with a key. It is empty for /compose, whose retries x400d recognises by
-     * the composed octets, as in earlier releases. */
+     * the composed octets. */
     char digest[DIGEST_TEXT];
     /* Two digests of such a request, which x400d stores with the key: of its meaning, and `digest`.
-     * The key itself stays tied to the exact bytes, so that nodes of release 0.6 can share it. */
+     * The key itself stays tied to the exact bytes, as does the identifier of the message. */
     char memo[2 * DIGEST_TEXT];
     json_t *conflict; /* the response of x400d if the last submission's key has another digest */
     char identifier[UA_IDENTIFIER_MAX + 1];
     int fd; /* the request's own sandbox, or -1 */
     struct job_result result;
-    struct buf composed; /* the only copy, if the shared sandbox has composed it */
+    struct buf composed; /* the only copy, if a kept sandbox has composed it */
     json_t *sent;
     size_t replayed_count; /* of the copies in `sent` that an earlier request has submitted */
     size_t failed_count;   /* of the recipients whom these copies have certainly not reached */
@@ -81,13 +85,19 @@ static bool adopt_first_request(struct sending *s)
     return true;
 }
 
+static void give_draft(int fd, const struct draft *draft)
+{
+    sandbox_write(fd, slice_make(&draft->job, sizeof(draft->job)));
+    sandbox_write(fd, buf_view(&draft->line));
+    sandbox_write(fd, draft->files);
+}
+
 static bool give_input(struct sending *s)
 {
     struct draft *draft = &s->draft;
 
-    sandbox_write(s->fd, slice_make(&draft->job, sizeof(draft->job)));
-    sandbox_write(s->fd, buf_view(&draft->line));
-    sandbox_write(s->fd, draft->files);
+    draft->job.kind = JOB_COMPOSE;
+    give_draft(s->fd, draft);
     if (!*draft->forwarded)
         return true;
     return job_fetch(s->request, (struct api_request){"GET", "", draft->forwarded, "/content"}) &&
@@ -98,6 +108,44 @@ static void close_sandbox(struct sending *s)
 {
     job_close(s->request, s->fd);
     s->fd = -1;
+}
+
+static bool can_keep_sandbox(const struct sending *s)
+{
+    const struct draft *draft = &s->draft;
+
+    if (!s->request->token || *draft->forwarded || json_object_get(draft->form, "reply-to-entry"))
+        return false;
+    return draft->copies == 1 && draft->line.len + draft->files.len <= SMALL_INPUT_MAX;
+}
+
+/* Composes the only copy into s->composed. If this fails without a reply, the caller starts a
+ * sandbox for this request alone, which also explains any error in the draft. */
+static bool compose_in_kept_sandbox(struct sending *s)
+{
+    struct job *job = &s->draft.job;
+    int fd = job_resume(s->request, COMPOSING, &(size_t){0});
+    bool is_composed;
+
+    if (fd < 0 && !s->request->status)
+        fd = job_open(s->request);
+    if (fd < 0)
+        return false;
+    job->kind = JOB_COMPOSE_AND_STAY;
+    job->length = s->draft.line.len + s->draft.files.len;
+    give_draft(fd, &s->draft);
+    job_next_result(fd, job->kind, &s->result);
+    buf_free(&s->composed);
+    buf_init(&s->composed, SMALL_SUBMISSION_MAX);
+    is_composed = !s->result.error && buf_grow(&s->composed, (size_t)s->result.length) &&
+                  sandbox_read(fd, s->composed.p, s->composed.len);
+    if (is_composed) {
+        job_keep(s->request, fd, COMPOSING, 0);
+    } else {
+        s->result = (struct job_result){.error = X4_OK};
+        job_close(s->request, fd);
+    }
+    return is_composed;
 }
 
 /* ---- submissions ----------------------------------------------------------------------------- */
@@ -272,7 +320,7 @@ static void submit_all(struct sending *s)
 
     do {
         if (s->fd >= 0)
-            job_next_result(s->fd, &s->result);
+            job_next_result(s->fd, JOB_COMPOSE, &s->result);
         if (s->result.error || !submit_copy(s, &outcome)) {
             reply_failure(s, &outcome);
             return;
@@ -385,12 +433,12 @@ static void check_replayed_message(struct sending *s)
 static void compose_copies(struct sending *s)
 {
     memcpy(s->draft.job.identifier, s->identifier, sizeof(s->identifier));
-    buf_reset(&s->composed);
-    if (shared_sandbox_compose(s->request, &s->draft, &s->composed)) {
-        s->result.length = s->composed.len;
+    if (can_keep_sandbox(s) && compose_in_kept_sandbox(s)) {
         submit_all(s);
         return;
     }
+    if (s->request->status)
+        return;
     s->fd = job_open(s->request);
     if (s->fd < 0)
         return;

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "confine/sandbox.h"
+#include "prog/x400-admin/mail/kept_sandboxes.h"
 #include "prog/x400-admin/proxy/proxy.h"
 #include "ua/json_text.h"
 
@@ -18,20 +19,24 @@ const struct job_result job_over_limit = {.error = X4_ELIMIT,
                                               "processing this message exceeds the web console's "
                                               "time or memory limit; use x400ctl or x400dump"};
 
-static int open_sandbox(struct request *request)
+static bool reserve_slots(struct request *request)
 {
+    struct console *console = request->console;
+    const char *account = request->person.account;
+
     if (request->token) {
-        request->sandbox_slot =
-            limiter_acquire(&request->console->application_sandboxes, request->person.account);
-        if (!request->sandbox_slot)
-            return X4_EBUSY;
+        request->application_sandbox_slot =
+            limiter_acquire(&console->application_sandboxes, account);
+        if (!request->application_sandbox_slot)
+            return false;
     }
-    return sandbox_open(SANDBOX_NO_FILE);
+    request->sandbox_slot = limiter_acquire(&console->sandboxes, account);
+    return request->sandbox_slot != NULL;
 }
 
 int job_open(struct request *request)
 {
-    const int fd = open_sandbox(request);
+    const int fd = reserve_slots(request) ? sandbox_open(SANDBOX_NO_FILE) : X4_EBUSY;
 
     if (fd >= 0)
         return fd;
@@ -44,12 +49,32 @@ int job_open(struct request *request)
     return -1;
 }
 
+int job_resume(struct request *request, const char *subject, size_t *size)
+{
+    int fd = -1;
+
+    if (reserve_slots(request))
+        fd = kept_sandbox_take(request->person.account, subject, size);
+    else
+        reply_busy(request, "messages");
+    if (fd < 0)
+        job_close(request, fd);
+    return fd;
+}
+
+void job_keep(struct request *request, int fd, const char *subject, size_t size)
+{
+    kept_sandbox_put(fd, request->person.account, subject, size);
+    job_close(request, -1);
+}
+
 void job_close(struct request *request, int fd)
 {
     if (fd >= 0)
         close(fd);
     limiter_release(request->sandbox_slot);
-    request->sandbox_slot = NULL;
+    limiter_release(request->application_sandbox_slot);
+    request->sandbox_slot = request->application_sandbox_slot = NULL;
 }
 
 /* The error is not streamed, because the handler may need the call's slot for another call. */
@@ -70,7 +95,7 @@ static void forward_error(struct request *request)
 
 bool job_fetch(struct request *request, struct api_request wanted)
 {
-    if (proxy_open(request, wanted) && api_call_status(request->call) != 200)
+    if (proxy_open(request, wanted) && api_call_status(request->call) / 100 != 2)
         forward_error(request);
     return !request->status;
 }
@@ -114,9 +139,10 @@ bool job_pass_input(struct request *request, int fd, uint64_t max)
     return got >= 0;
 }
 
-void job_next_result(int fd, struct job_result *result)
+void job_next_result(int fd, enum job_kind kind, struct job_result *result)
 {
-    shutdown(fd, SHUT_WR);
+    if (!job_has_exact_input(kind))
+        shutdown(fd, SHUT_WR);
     if (!sandbox_read(fd, result, sizeof(*result)) || result->length > INT32_MAX ||
         result->error == X4_ENOMEM)
         *result = job_over_limit;

@@ -16,12 +16,11 @@ struct job {
     enum job_kind {
         JOB_TREE,
         JOB_READING,
-        JOB_PART,
+        JOB_PART, /* Further jobs may follow without input, for other parts of the content. */
         JOB_SUBJECTS,
         JOB_RECEIPTS,
         JOB_COMPOSE,
-        JOB_COMPOSE_AND_STAY, /* The input has exactly `length` bytes, and another job may follow.
-                               */
+        JOB_COMPOSE_AND_STAY, /* Further jobs of this kind may follow. */
     } kind;
     uint64_t length; /* full length of the content; the input may be only a prefix */
     /* Depends on the kind of job: the syntax of a tree, the path of a body part, or the
@@ -32,6 +31,12 @@ struct job {
     char answered_priority[3]; /* for a reply to an ATS message; otherwise empty */
     bool is_answered_extended;
 };
+
+/* The input of these jobs has exactly `length` bytes, so the connection can stay open. */
+static inline bool job_has_exact_input(enum job_kind kind)
+{
+    return kind == JOB_PART || kind == JOB_COMPOSE_AND_STAY;
+}
 
 struct job_result {
     uint64_t length;
@@ -50,6 +55,12 @@ void job_serve(int fd);
  * send an error reply when they fail. */
 /* Returns the connection to a new sandbox, or -1. */
 int job_open(struct request *request);
+/* Returns the connection to the sandbox that job_keep() has kept for this user and subject, and
+ * sets *size. If there is none, returns -1, and replies only if too many jobs are running. A kept
+ * sandbox may die of its limits at any time, so repeat a failed job in a new one. */
+int job_resume(struct request *request, const char *subject, size_t *size);
+/* Ends the job, and keeps its sandbox, which holds `size` bytes of input (see kept_sandboxes.h). */
+void job_keep(struct request *request, int fd, const char *subject, size_t size);
 /* Ends the job. fd may be negative. */
 void job_close(struct request *request, int fd);
 /* Opens a call to x400d as request->call. An error response is forwarded to the client, and its
@@ -61,6 +72,7 @@ json_t *job_fetch_json(struct request *request, struct api_request wanted);
 uint64_t job_fetched_length(struct request *request);
 /* Copies at most max bytes of the response to job_fetch() into the sandbox. */
 bool job_pass_input(struct request *request, int fd, uint64_t max);
-/* Ends the input and reads the next result, which is an error if the sandbox has ended. */
-void job_next_result(int fd, struct job_result *result);
+/* Reads the next result, which is an error if the sandbox has ended. Unless the job has an exact
+ * input, this ends the input first. */
+void job_next_result(int fd, enum job_kind kind, struct job_result *result);
 void job_refuse(struct request *request, const struct job_result *result);

@@ -96,19 +96,51 @@ static void send_file(int fd, const struct ua_download *download)
     }
 }
 
-static void send_part(int fd, const struct job *job, struct slice in)
+/* A content whose parts are being downloaded one after the other. */
+struct open_content {
+    struct slice octets;
+    struct arena arena;
+    struct ua_part found;
+    char found_path[LIMIT_ORADDR_TEXT]; /* empty if no part has been found */
+};
+
+static int find_part(struct open_content *content, const char *path)
+{
+    int error = X4_OK;
+
+    if (!*content->found_path || !ua_find_sibling(&content->found, content->found_path, path)) {
+        arena_reset(&content->arena);
+        error = ua_find_part(content->octets, path, &content->arena, &content->found);
+    }
+    snprintf(content->found_path, sizeof(content->found_path), "%s", error ? "" : path);
+    return error;
+}
+
+static void send_part(int fd, struct open_content *content, const char *path)
 {
     struct ua_download download;
     struct arena arena;
-    int error;
+    int error = find_part(content, path);
 
     arena_init(&arena, ARENA_MAX);
-    error = ua_extract(in, job->argument, &arena, &download);
+    if (!error)
+        error = ua_extract(&content->found, &arena, &download);
     if (error)
         send_result(fd, (struct job_result){.error = error}, "body part not found", SLICE_NONE);
     else
         send_file(fd, &download);
     arena_free(&arena);
+}
+
+static void send_parts(int fd, struct job *job, struct slice in)
+{
+    struct open_content content = {in};
+
+    arena_init(&content.arena, ARENA_MAX);
+    do
+        send_part(fd, &content, job->argument);
+    while (sandbox_read(fd, job, sizeof(*job)));
+    arena_free(&content.arena);
 }
 
 static void send_copies(int fd, const struct ua_form *form)
@@ -157,42 +189,34 @@ static void compose(int fd, const struct job *job, struct slice in)
     arena_free(&arena);
 }
 
-static bool compose_and_stay(int fd, const struct job *job)
+static bool read_input(int fd, const struct job *job, struct buf *in)
 {
-    struct buf in;
-    bool has_input;
+    uint8_t piece[JOB_PIECE];
+    ssize_t got;
 
-    buf_init(&in, JOB_INPUT_MAX);
-    has_input = buf_grow(&in, (size_t)job->length) && sandbox_read(fd, in.p, in.len);
-    if (has_input)
-        compose(fd, job, buf_view(&in));
-    buf_free(&in);
-    return has_input;
+    buf_reset(in);
+    if (job_has_exact_input(job->kind)) {
+        buf_grow(in, (size_t)job->length);
+        return !in->error && sandbox_read(fd, in->p, in->len);
+    }
+    while ((got = read(fd, piece, sizeof(piece))) > 0 && !in->error)
+        buf_append(in, piece, (size_t)got);
+    return got == 0 && !in->error;
 }
 
 void job_serve(int fd)
 {
-    uint8_t piece[JOB_PIECE];
     struct job job;
     struct buf in;
-    ssize_t got;
 
-    if (!sandbox_read(fd, &job, sizeof(job)))
-        return;
-    while (job.kind == JOB_COMPOSE_AND_STAY) {
-        if (!compose_and_stay(fd, &job) || !sandbox_read(fd, &job, sizeof(job)))
-            return;
-    }
     buf_init(&in, JOB_INPUT_MAX);
-    while ((got = read(fd, piece, sizeof(piece))) > 0 && !in.error)
-        buf_append(&in, piece, (size_t)got);
-    if (got == 0 && !in.error) {
+    while (sandbox_read(fd, &job, sizeof(job)) && read_input(fd, &job, &in)) {
         switch (job.kind) {
         case JOB_TREE: send_json(fd, tree_json(&job, buf_view(&in))); break;
         case JOB_READING: send_json(fd, ua_reading(buf_view(&in), job.now_ms)); break;
         case JOB_SUBJECTS: send_json(fd, describe_heads(buf_view(&in), ua_subject)); break;
         case JOB_RECEIPTS: send_json(fd, describe_heads(buf_view(&in), received_json)); break;
-        case JOB_PART: send_part(fd, &job, buf_view(&in)); break;
+        case JOB_PART: send_parts(fd, &job, buf_view(&in)); break;
         case JOB_COMPOSE_AND_STAY:
         case JOB_COMPOSE: compose(fd, &job, buf_view(&in)); break;
         }

@@ -61,6 +61,7 @@ static void follow(struct follower *f)
             pass_event(f, data);
     }
     api_call_close(&call);
+    f->console->mta_epoch++;
 }
 
 void *follow_events(void *console)
