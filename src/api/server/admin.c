@@ -128,6 +128,7 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
     if (!admin)
         return X4_ENOMEM;
     admin->params = *params;
+    admin->token_epoch = clock_wall_ms();
     admin->wake = -1;
     admin->epoll = -1;
     list_init(&admin->waiting);

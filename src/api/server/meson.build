@@ -1,6 +1,6 @@
 lib_admin = static_library('admin',
   [
-    'admin.c', 'call.c', 'clients.c', 'forwarded.c', 'request.c', 'access/confirm.c',
+    'admin.c', 'call.c', 'clients.c', 'forwarded.c', 'request.c', 'token_stamp.c', 'access/confirm.c',
     'access/peer.c', 'access/programs.c', 'core/idempotency.c', 'core/metrics.c', 'core/query.c',
     'core/reply.c', 'core/stream.c', 'core/turns.c', 'handlers/browse.c', 'handlers/change.c',
     'handlers/etag.c', 'handlers/export.c', 'handlers/follow.c', 'handlers/openapi.c',

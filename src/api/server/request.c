@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A request from its first line to its answer. */
 #include "api/server/dispatch.h"
+#include "api/server/token_stamp.h"
 #include "api/spec/target.h"
 #include "base/error.h"
 #include "os/clock/clock.h"
@@ -193,7 +194,10 @@ enum MHD_Result admin_handle(void *ctx, struct MHD_Connection *connection, const
             return MHD_YES;
         admin_client_asks(connection, true);
         begin_request(request, method, url);
-        return request->reply.finished ? answer(request) : MHD_YES;
+        if (request->reply.finished)
+            return answer(request);
+        admin_check_token_stamp(&request->reply); /* Its refusal also waits for the body. */
+        return MHD_YES;
     }
     if (*data_size > 0) {
         take_data(request, data, data_size);

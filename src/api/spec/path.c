@@ -45,11 +45,11 @@ static bool take_id(const char **path, struct route_match *match)
 bool api_path_fits(const char *pattern, const char *path, struct route_match *match)
 {
     while (*pattern) {
-        if (strncmp(pattern, "{dn}", 4) == 0) {
+        if (*pattern == '{' && strncmp(pattern, "{dn}", 4) == 0) {
             if (!take_dn(&path, match))
                 return false;
             pattern += 4;
-        } else if (strncmp(pattern, "{id}", 4) == 0) {
+        } else if (*pattern == '{' && strncmp(pattern, "{id}", 4) == 0) {
             if (!take_id(&path, match))
                 return false;
             pattern += 4;

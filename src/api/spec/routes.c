@@ -22,10 +22,12 @@ const struct api_route api_routes[API_ROUTE_COUNT] = {
 const struct api_route *api_route_find(const char *method, const char *path,
                                        struct route_match *match, bool *other_method)
 {
+    struct route_match found;
+
     *other_method = false;
     for (const struct api_route *r = api_routes; r < api_routes + API_ROUTE_COUNT; r++) {
-        struct route_match found = {.id = 0};
-
+        found.id = 0;
+        found.dn[0] = '\0';
         if (!api_path_fits(r->path, path, &found))
             continue;
         if (strcmp(r->method, method) == 0) {

@@ -2,6 +2,7 @@
 /* Implements the routes below /v1/tokens (tokens.h). */
 #include "management/tokens/tokens.h"
 
+#include "api/server/token_stamp.h"
 #include "base/limits.h"
 #include "base/scan.h"
 #include "base/units.h"
@@ -11,6 +12,7 @@
 #include "management/common/handlers.h"
 #include "management/common/task.h"
 #include "management/storage/name_history.h"
+#include "mta/core/node.h"
 #include "mta/core/notes.h"
 #include "os/password/token.h"
 
@@ -31,9 +33,10 @@ struct token_request {
     json_t *tokens;         /* the records in the form of the API's type Token */
 
     json_t *new_record;
-    char secret[TOKEN_TEXT];    /* of the new token */
-    char hash[TOKEN_HASH_TEXT]; /* of the new or presented token */
-    char from[IO_ADDR_TEXT];    /* the client that has presented the token */
+    char secret[TOKEN_TEXT];      /* of the new token */
+    char hash[TOKEN_HASH_TEXT];   /* of the new or presented token */
+    char from[IO_ADDR_TEXT];      /* the client that has presented the token */
+    char stamp[ADMIN_STAMP_TEXT]; /* from before the token was read */
 };
 
 static void clear(void *ctx)
@@ -206,6 +209,7 @@ static void answer_revoked(void *ctx)
     struct token_request *r = ctx;
     json_t *token = json_array_get(r->tokens, 0);
 
+    admin_reply_note_revocation(r->task.reply);
     refresh_alerts(r);
     CONTROL_EVENT(r->task.c, EVENT_TOKEN_REVOKED, EV_STR("user", admin_reply_user(r->task.reply)),
                   EV_STR("name", x4_json_text(token, "name")), EV_STR("id", r->id));
@@ -282,6 +286,18 @@ static void record_use(const struct token_request *r, const json_t *token)
                       EV_STR("id", r->id), EV_STR("from", r->from));
 }
 
+/* The stamp covers neither an expiry nor a revocation on another node. */
+static void add_stamp(const struct token_request *r, json_t *token)
+{
+    const int64_t expires_ms = x4_json_int(token, "expires-ms");
+
+    if (mta_node_ops(control_mta(r->task.c))->shares_queues)
+        return;
+    if (expires_ms && expires_ms < r->now_ms + MINUTE_MS)
+        return;
+    json_object_set_new(token, "stamp", json_string(r->stamp));
+}
+
 static void answer_check(void *ctx)
 {
     struct token_request *r = ctx;
@@ -297,6 +313,7 @@ static void answer_check(void *ctx)
         task_refuse(r, X4_ENOTFOUND, "the token's mailboxes have been removed");
     } else {
         record_use(r, token);
+        add_stamp(r, token);
         task_answer(r, json_incref(token));
     }
 }
@@ -309,6 +326,7 @@ void control_token_check(void *ctx, const struct admin_query *query, struct admi
     if (!r)
         return;
     set_id(r, token_id(presented));
+    admin_reply_token_stamp(reply, r->stamp);
     snprintf(r->from, sizeof(r->from), "%s", x4_json_text_or(query->body, "from", ""));
     if (token_hash(presented, r->hash))
         task_read(r, read_tokens, answer_check);

@@ -4,13 +4,16 @@ import contextlib
 import json
 import pathlib
 import re
+import socket
+import socketserver
+import threading
 import time
 import urllib.parse
 
 import pytest
 
 from harness.api import Api
-from harness.application import Application
+from harness.application import Application, attachment
 from harness.console import Client, Console
 from harness.mta import wait_for
 from harness.site import Place, site
@@ -257,6 +260,71 @@ def test_a_revocation_is_noticed_during_an_upload(console):
         console.mta.wait_event(USED)
         console.mta.ctl('token', 'revoke', 'ann')
         wait_for(is_refused, 'the token is verified again')
+
+
+def send_on(connection, application, **fields):
+    connection.request('POST', '/api/v1/mail/send', json.dumps({'to': ['bob'], 'text': 't', **fields}),
+                       {'Authorization': f'Bearer {application.token}'})
+    with connection.getresponse() as response:
+        return response.status, json.load(response)
+
+
+def test_every_change_applies_to_the_next_message_on_a_kept_connection(console):
+    api, mailbox = Api(console.mta), '/v1/objects' + console.mta.place.mailbox('ann')
+    ann, bob = Application.create(console, 'ann'), Application.create(console, 'bob')
+    other = Application.create(console, 'other', 'ann')
+    ids = {token['name']: token['id'] for token in api.get('/v1/tokens')}
+    with contextlib.closing(ann.client.connect()) as line:
+        assert [send_on(line, ann)[0] for _ in range(2)] == [200, 200]
+        assert send_on(line, ann, **{'from': 'bob'})[0] == 403
+        assert send_on(line, Application(console, ann.token[:-4] + 'aaaa'))[0] == 401
+        assert send_on(line, ann)[0] == 200
+        api.call('DELETE', f'/v1/tokens/{ids["other"]}')
+        status, sent = send_on(line, ann, bcc=['ann'], attachments=[attachment('a', b'octets')])
+        assert (status, len(sent['sent'])) == (200, 2)
+        api.call('PUT', mailbox, {'addresses': [console.mta.place.user('ann')], 'enabled': False})
+        assert send_on(line, ann)[0] == 403
+        assert send_on(line, other)[0] == 401
+        assert send_on(line, bob)[0] == 200
+        assert len(wait_for(lambda: len(bob.ids()) >= 5 and bob.ids(), 'the messages arrive')) == 5
+        for fields in {}, {'to': ['nobody of that name']}:
+            sender = Application.create(console, 'brief', 'bob')
+            [token] = [one for one in api.get('/v1/tokens') if one['name'] == 'brief']
+            assert send_on(line, sender)[0] == 200
+            api.call('DELETE', f'/v1/tokens/{token["id"]}')
+            assert send_on(line, sender, **fields)[0] == 401
+    assert len(console.mta.wait_event(DENIED)) == 1
+
+
+def test_a_message_on_a_kept_connection_needs_no_new_verification(console):
+    def relay(source, target):
+        with contextlib.suppress(OSError):
+            while data := source.recv(65536):
+                checks.extend(re.findall(b'POST /v1/tokens/check', data))
+                target.sendall(data)
+            target.shutdown(socket.SHUT_WR)
+
+    class Counter(socketserver.BaseRequestHandler):
+        def handle(self):
+            with socket.socket(socket.AF_UNIX) as mta:
+                mta.connect(str(console.mta.socket))
+                threading.Thread(target=relay, args=(mta, self.request), daemon=True).start()
+                relay(self.request, mta)
+
+    checks = []
+    with contextlib.ExitStack() as stack:
+        server = socketserver.ThreadingUnixStreamServer(str(console.mta.socket) + '2', Counter)
+        server.daemon_threads = True
+        stack.enter_context(server)
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+        stack.callback(server.shutdown)
+        counted = Console(console.mta, 'counted', tls=False, control=server.server_address).start()
+        stack.callback(counted.stop)
+        ann = Application.create(counted, 'ann')
+        line = stack.enter_context(contextlib.closing(ann.client.connect()))
+        start = time.monotonic()
+        assert {send_on(line, ann)[0] for _ in range(30)} == {200}
+        assert 1 <= len(checks) <= 1 + time.monotonic() - start  # It is repeated once a second.
 
 
 def test_a_revocation_reaches_a_waiting_client(console):

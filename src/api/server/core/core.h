@@ -108,6 +108,7 @@ struct admin {
     struct list local_requests; /* those whose answers can go on */
     bool (*divert)(void *ctx, const struct api_route *route, struct admin_reply *reply);
     void *divert_ctx;
+    int64_t token_epoch; /* the time of the start, plus the number of revocations since */
     bool stopping;
 };
 

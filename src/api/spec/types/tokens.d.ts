@@ -45,12 +45,17 @@ declare namespace Api {
     token: string;
   }
 
+  interface VerifiedToken extends Token {
+    /** For the next second, a submission may present this instead of a new verification. */
+    stamp?: string;
+  }
+
   interface Routes {
     'GET /v1/tokens': { answer: Token[] };
     'POST /v1/tokens': { body: TokenRequest; answer: CreatedToken };
     'DELETE /v1/tokens/{id}': { answer: Token };
     /** Returns 404 unless the token is active. */
-    'POST /v1/tokens/check': { body: { token: string; from: string }; answer: Token };
+    'POST /v1/tokens/check': { body: { token: string; from: string }; answer: VerifiedToken };
     'GET /v1/mailboxes{dn}/new': { answer: Inbox };
     'GET /v1/track/status': { answer: DeliveryStatus };
   }

@@ -12,11 +12,7 @@
 #include <inttypes.h>
 #include <microhttpd.h>
 
-enum {
-    SMALL_BODY_MAX = 128 * 1024, /* A longer body needs one of the slots for uploads. */
-    RECHECK_MS = 1000,           /* A token is verified again at this interval during an upload. */
-    NUMBER_DIGITS = 9,
-};
+enum { NUMBER_DIGITS = 9 };
 
 static mail_handler *const handlers[API_ROUTE_COUNT] = {
 #define ROUTE(...)
@@ -87,7 +83,7 @@ void mail_api_begin(struct request *r)
 
 static bool is_still_authenticated(struct request *r)
 {
-    const bool needs_recheck = r->token && clock_ms() - r->token_checked_ms > RECHECK_MS;
+    const bool needs_recheck = r->token && clock_ms() - r->verified.time_ms > RECHECK_MS;
 
     return !needs_recheck || bearer_authenticate(r);
 }
@@ -118,10 +114,29 @@ void mail_api_answer(struct request *r)
     handlers[r->route - api_routes](r, entry);
 }
 
+/* Returns true if the request has its reply. */
+static bool send_with_presumed_token(struct request *r)
+{
+    struct buf body; /* Composing overwrites the request's own. */
+
+    buf_init(&body, COMPOSE_BODY_MAX + 1);
+    buf_slice(&body, buf_view(&r->body));
+    if (body.error)
+        return !bearer_authenticate(r);
+    compose_and_submit(r);
+    buf_wipe(&r->body);
+    r->body = body;
+    if (!r->is_token_presumed)
+        return true;
+    reply_discard(r);
+    return !bearer_authenticate(r);
+}
+
 void mail_send(struct request *r, const char *entry)
 {
     (void)entry;
-    compose_and_submit(r);
+    if (!r->is_token_presumed || !send_with_presumed_token(r))
+        compose_and_submit(r);
 }
 
 /* A token may see the messages of all its mailboxes, but x400d is asked about one at a time. */

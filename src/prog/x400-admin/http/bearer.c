@@ -6,6 +6,7 @@
 #include "base/units.h"
 #include "os/password/guesses.h"
 #include "os/password/token.h"
+#include "prog/x400-admin/accounts/secret.h"
 #include "prog/x400-admin/common/audit.h"
 #include "prog/x400-admin/common/http_syntax.h"
 #include "prog/x400-admin/upstream/call.h"
@@ -84,6 +85,38 @@ static json_t *verify(struct request *r, const struct attempt *attempt)
     return token;
 }
 
+static void act_as_token(struct request *r)
+{
+    const char *id = x4_json_text_or(r->verified.token, "id", "");
+
+    r->token = json_incref(r->verified.token);
+    r->session[0] = '\0';
+    r->person = (struct person){.role = "application", .rights = API_TOKEN};
+    snprintf(r->person.account, sizeof(r->person.account), "token %s", id);
+    /* With the ID in the name, tracking tells this token from a later one of the same name. */
+    snprintf(r->person.name, sizeof(r->person.name), API_TOKEN_USER_PREFIX "%s (%s)",
+             x4_json_text_or(r->token, "name", ""), id);
+}
+
+bool bearer_presume(struct request *r)
+{
+    const int64_t length = request_length(r);
+    char digest[DIGEST_TEXT];
+
+    if (strcmp(r->method, "POST") != 0 || strcmp(r->target, "/api/v1/mail/send") != 0)
+        return false;
+    if (length < 0 || length > SMALL_BODY_MAX)
+        return false;
+    if (!x4_json_text(r->verified.token, "stamp") || clock_ms() - r->verified.time_ms > RECHECK_MS)
+        return false;
+    secret_digest(slice_str(bearer_token(r)), digest);
+    if (strcmp(digest, r->verified.digest) != 0)
+        return false;
+    act_as_token(r);
+    r->is_token_presumed = true;
+    return true;
+}
+
 bool bearer_authenticate(struct request *r)
 {
     struct attempt attempt = {.token = bearer_token(r), .name = "an unknown token"};
@@ -91,7 +124,9 @@ bool bearer_authenticate(struct request *r)
 
     r->person = (struct person){.rights = 0};
     r->session[0] = '\0';
+    r->is_token_presumed = false;
     x4_json_replace(&r->token, NULL);
+    x4_json_replace(&r->verified.token, NULL);
     if (token_id(attempt.token))
         snprintf(attempt.name, sizeof(attempt.name), "token %" PRId64, token_id(attempt.token));
     syntax_source(r->from, attempt.source);
@@ -99,16 +134,13 @@ bool bearer_authenticate(struct request *r)
     if (!slot)
         reply_busy(r, "requests");
     else
-        r->token = verify(r, &attempt);
+        r->verified.token = verify(r, &attempt);
     limiter_release(slot);
-    if (!r->token)
+    if (!r->verified.token)
         return false;
-    r->token_checked_ms = clock_ms();
-    r->person = (struct person){.role = "application", .rights = API_TOKEN};
-    snprintf(r->person.account, sizeof(r->person.account), "%s", attempt.name);
-    /* With the ID in the name, tracking tells this token from a later one of the same name. */
-    snprintf(r->person.name, sizeof(r->person.name), API_TOKEN_USER_PREFIX "%s (%s)",
-             x4_json_text_or(r->token, "name", ""), x4_json_text_or(r->token, "id", ""));
+    r->verified.time_ms = clock_ms();
+    secret_digest(slice_str(attempt.token), r->verified.digest);
+    act_as_token(r);
     return true;
 }
 

@@ -1,13 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Authenticates an application by the token in its Authorization header, and decides which mailbox
- * it may use. x400d verifies the token for every request, so nothing is cached here. */
+ * it may use. x400d has the last word on every request, so a revocation applies at once. */
 #pragma once
 
 #include "prog/x400-admin/http/request.h"
 
+enum {
+    SMALL_BODY_MAX = 128 * 1024, /* A longer body needs one of the slots for uploads. */
+    RECHECK_MS = 1000,           /* A verification is repeated after this time. */
+};
+
 /* Returns the token that the request presents, or NULL. Other bearer tokens are ignored, because a
  * reverse proxy may add its own to the requests of signed-in users. */
 const char *bearer_token(const struct request *request);
+
+/* Saves the call that verifies a token, which is a fifth of the cost of a small message. If the
+ * request sends one, and its token has just been verified on this connection, this has the effect
+ * of bearer_authenticate(), sets request->is_token_presumed, and returns true.
+ *
+ * The submission must then present the token's "stamp", and x400d refuses it if the verification
+ * may be outdated. Unless x400d has let the stamp pass, no reply may reach the client: the handler
+ * must call bearer_authenticate(), and start again. */
+bool bearer_presume(struct request *request);
 
 /* The following functions send an error reply when they fail. */
 

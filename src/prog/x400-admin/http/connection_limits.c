@@ -7,14 +7,16 @@
 #include "io/server_socket.h"
 #include "os/clock/clock.h"
 
+#include <assert.h>
 #include <netinet/tcp.h>
 
 /* libmicrohttpd sees progress only when it can write again. With megabytes waiting in the kernel,
  * a slow download would appear to have stopped.
  *
- * poll() blocks at half of this limit, and that half must exceed the largest segment (64 KiB, on
- * loopback). libmicrohttpd corks the socket, so the kernel holds a partial segment for 200 ms. */
-enum { UNSENT_MAX = 192 * 1024 };
+ * poll() blocks at half of this limit, and that half must exceed the largest segment, as on
+ * loopback. libmicrohttpd corks the socket, so the kernel holds a partial segment for 200 ms. */
+enum { SEGMENT_MAX = 64 * 1024, UNSENT_MAX = 192 * 1024 };
+static_assert(UNSENT_MAX / 2 > SEGMENT_MAX, "downloads would wait for the cork timer");
 
 /* There is one list for all listeners, because they share the threads and descriptors of the
  * process. The oldest connection comes first. */

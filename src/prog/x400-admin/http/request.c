@@ -93,6 +93,8 @@ bool request_is_abandoned(const struct request *r)
 
 void request_log_denial(struct request *r)
 {
+    if (r->is_token_presumed) /* The request will be repeated. */
+        return;
     AUDIT(r->console, EVENT_ADMIN_DENIED, EV_STR("user", r->person.name),
           EV_STR("method", r->method), EV_STR("path", r->path), EV_STR("from", r->from));
 }

@@ -15,6 +15,13 @@ struct request;
  * last part. Setting an error on the buffer aborts the response. */
 typedef bool reply_more_fn(struct request *request);
 
+/* The last verification of a token on a connection. */
+struct verification {
+    json_t *token; /* NULL: none */
+    char digest[DIGEST_TEXT];
+    int64_t time_ms;
+};
+
 struct request {
     struct console *console;
     const char *method;
@@ -22,12 +29,13 @@ struct request {
     char *path;   /* decoded */
     struct buf body;
     struct person person;
-    char session[DIGEST_TEXT]; /* session key, or "" if there is no session */
-    char from[IO_ADDR_TEXT];   /* the browser's address */
-    bool by_proxy;             /* The request came through a trusted reverse proxy. */
-    struct api_call *call;     /* a call to x400d or a peer, which ends with the request */
-    json_t *token;             /* the verified Token of an application, or NULL */
-    int64_t token_checked_ms;
+    char session[DIGEST_TEXT];    /* session key, or "" if there is no session */
+    char from[IO_ADDR_TEXT];      /* the browser's address */
+    bool by_proxy;                /* The request came through a trusted reverse proxy. */
+    struct api_call *call;        /* a call to x400d or a peer, which ends with the request */
+    json_t *token;                /* the verified Token of an application, or NULL */
+    struct verification verified; /* outlasts the request */
+    bool is_token_presumed;       /* see bearer_presume() */
     struct limiter_slot *sandbox_slot, *application_sandbox_slot; /* held during a sandbox's job */
 
     /* The state of a streamed response. These members are released with the request. */

@@ -71,7 +71,8 @@ static void clear_request(struct request *r)
     buf_wipe(&r->body);
     free(r->target);
     free(r->path);
-    *r = (struct request){.console = r->console, .connection = r->connection};
+    *r = (struct request){
+        .console = r->console, .connection = r->connection, .verified = r->verified};
     buf_init(&r->unsent, UNSENT_MAX);
 }
 
@@ -104,6 +105,7 @@ static void connection_changed(void *ctx, struct MHD_Connection *connection, voi
     } else if (c) {
         clients_remove(&c->client);
         clear_request(&c->request);
+        json_decref(c->request.verified.token);
         limiter_release(c->application_slot);
         https_release(c->client.credentials);
         free(c);

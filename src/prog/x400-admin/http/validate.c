@@ -147,7 +147,7 @@ bool validate_head(struct request *r)
     if (!is_not_forged(r))
         return false;
     identity_find(r);
-    if (uses_token(r) && !bearer_authenticate(r))
+    if (uses_token(r) && !bearer_presume(r) && !bearer_authenticate(r))
         return false;
     return request_may(r, r->handler->rights) && validate_length(r, r->handler->body_max);
 }

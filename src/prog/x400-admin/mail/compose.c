@@ -87,9 +87,10 @@ static bool adopt_first_request(struct sending *s)
 
 static void give_draft(int fd, const struct draft *draft)
 {
-    sandbox_write(fd, slice_make(&draft->job, sizeof(draft->job)));
-    sandbox_write(fd, buf_view(&draft->line));
-    sandbox_write(fd, draft->files);
+    const struct slice input[] = {slice_make(&draft->job, sizeof(draft->job)),
+                                  buf_view(&draft->line), draft->files};
+
+    job_write(fd, input, sizeof(input) / sizeof(input[0]));
 }
 
 static bool give_input(struct sending *s)
@@ -110,11 +111,17 @@ static void close_sandbox(struct sending *s)
     s->fd = -1;
 }
 
+static bool reads_entry(const struct draft *draft)
+{
+    return json_object_get(draft->form, "forward") ||
+           json_object_get(draft->form, "reply-to-entry");
+}
+
 static bool can_keep_sandbox(const struct sending *s)
 {
     const struct draft *draft = &s->draft;
 
-    if (!s->request->token || *draft->forwarded || json_object_get(draft->form, "reply-to-entry"))
+    if (!s->request->token || reads_entry(draft))
         return false;
     return draft->copies == 1 && draft->line.len + draft->files.len <= SMALL_INPUT_MAX;
 }
@@ -164,6 +171,9 @@ static struct api_call *open_submission(const struct sending *s, struct api_requ
         params.headers[2] = (struct api_header){"X400-Request-Digest", s->digest};
     if (*s->memo)
         params.headers[3] = (struct api_header){"X400-Request-Memo", s->memo};
+    if (s->request->is_token_presumed)
+        params.headers[4] =
+            (struct api_header){"X400-Token-Stamp", x4_json_text(s->request->token, "stamp")};
     return call_open(s->request->console, &s->request->person, params);
 }
 
@@ -172,6 +182,8 @@ static json_t *finish_submission(struct sending *s, struct api_call **call,
                                  struct api_result *outcome)
 {
     x4_json_replace(&s->conflict, NULL);
+    if (api_call_status(*call) != 412)
+        s->request->is_token_presumed = false;
     if (api_call_status(*call) == 200 && api_call_header(*call, API_HEADER_REPLAYED))
         s->replayed_count++;
     if (api_call_status(*call) != 409)
@@ -480,6 +492,22 @@ static void repeat_for_any_mailbox(struct sending *s)
     }
 }
 
+static void send_draft(struct sending *s, bool is_valid)
+{
+    struct request *request = s->request;
+
+    write_memo(s);
+    is_valid = is_valid && draft_complete(request, &s->draft);
+    if (request->token && !*request->person.mailbox)
+        repeat_for_any_mailbox(s);
+    else
+        send_from_mailbox(s, is_valid);
+    if (request->status == 409)
+        name_first_message(s);
+    else if (request->status == 200 && *s->digest && s->replayed_count == s->draft.copies)
+        check_replayed_message(s);
+}
+
 void compose_and_submit(struct request *request)
 {
     struct sending s = {.request = request, .key = request_header(request, "Idempotency-Key")};
@@ -491,16 +519,9 @@ void compose_and_submit(struct request *request)
     s.fd = -1;
     buf_init(&s.composed, SMALL_SUBMISSION_MAX);
     is_valid = draft_read(request, &s.draft);
-    write_memo(&s);
-    is_valid = is_valid && draft_complete(request, &s.draft);
-    if (request->token && !*request->person.mailbox)
-        repeat_for_any_mailbox(&s);
-    else
-        send_from_mailbox(&s, is_valid);
-    if (request->status == 409)
-        name_first_message(&s);
-    else if (request->status == 200 && *s.digest && s.replayed_count == s.draft.copies)
-        check_replayed_message(&s);
+    /* A token that is only presumed to be valid must not read mail. */
+    if (!request->is_token_presumed || (is_valid && !reads_entry(&s.draft)))
+        send_draft(&s, is_valid);
     json_decref(s.conflict);
     draft_free(&s.draft);
     json_decref(s.sent);

@@ -19,6 +19,23 @@ const struct job_result job_over_limit = {.error = X4_ELIMIT,
                                               "processing this message exceeds the web console's "
                                               "time or memory limit; use x400ctl or x400dump"};
 
+bool job_write(int fd, const struct slice *pieces, size_t count)
+{
+    uint8_t joined[JOB_PIECE];
+    size_t len = 0, i = 0;
+    bool is_written;
+
+    for (; i < count && pieces[i].len <= sizeof(joined) - len; i++) {
+        if (pieces[i].len)
+            memcpy(joined + len, pieces[i].p, pieces[i].len);
+        len += pieces[i].len;
+    }
+    is_written = sandbox_write(fd, slice_make(joined, len));
+    for (; is_written && i < count; i++)
+        is_written = sandbox_write(fd, pieces[i]);
+    return is_written;
+}
+
 static bool reserve_slots(struct request *request)
 {
     struct console *console = request->console;

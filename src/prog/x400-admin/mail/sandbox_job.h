@@ -48,6 +48,10 @@ struct job_result {
 /* The result to report when a sandbox has exceeded one of its limits. */
 extern const struct job_result job_over_limit;
 
+/* Like sandbox_write(), on either side. Short pieces are joined, because each write wakes the other
+ * process. */
+bool job_write(int fd, const struct slice *pieces, size_t count);
+
 /* This runs in the sandbox (sandbox_worker.c). */
 void job_serve(int fd);
 

@@ -16,10 +16,11 @@ enum { OUTPUT_MAX = 2 * JOB_INPUT_MAX, ARENA_MAX = 4 * JOB_INPUT_MAX };
 
 static bool send_result(int fd, struct job_result result, const char *text, struct slice octets)
 {
+    const struct slice output[] = {slice_make(&result, sizeof(result)), octets};
+
     result.length = result.error ? 0 : octets.len;
     snprintf(result.text, sizeof(result.text), "%s", text);
-    return sandbox_write(fd, slice_make(&result, sizeof(result))) && !result.error &&
-           sandbox_write(fd, octets);
+    return job_write(fd, output, result.error ? 1 : 2) && !result.error;
 }
 
 static void send_json(int fd, json_t *json)
