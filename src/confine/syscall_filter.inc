@@ -11,6 +11,7 @@
 ALLOW(read) ALLOW(write) ALLOW(readv) ALLOW(writev) ALLOW(pread64) ALLOW(pwrite64) ALLOW(lseek)
 ALLOW(open) ALLOW(openat) ALLOW(close) ALLOW(access) ALLOW(faccessat) ALLOW(faccessat2)
 ALLOW(stat) ALLOW(fstat) ALLOW(lstat) ALLOW(newfstatat) ALLOW(fstatat64) ALLOW(statx)
+ALLOW(sendfile) ALLOW(sendfile64) /* libmicrohttpd, for a file without TLS */
 ALLOW(statfs) ALLOW(fstatfs) ALLOW(getdents64) ALLOW(getcwd) ALLOW(readlink) ALLOW(readlinkat)
 ALLOW(fsync) ALLOW(fdatasync) ALLOW(ftruncate) ALLOW(fallocate) ALLOW(fadvise64)
 ALLOW(flock) ALLOW(fcntl) ALLOW(fcntl64) ALLOW(dup) ALLOW(umask) ALLOW(fremovexattr)

@@ -182,10 +182,3 @@ void net_deliver_on_close(int fd)
 
     (void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &orderly, sizeof(orderly));
 }
-
-bool net_reset(int fd)
-{
-    const struct sockaddr nowhere = {.sa_family = AF_UNSPEC};
-
-    return connect(fd, &nowhere, sizeof(nowhere)) == 0;
-}

@@ -69,5 +69,3 @@ bool net_is_window_full(int fd);
 void net_discard_on_close(int fd);
 /* Reverts net_discard_on_close(). */
 void net_deliver_on_close(int fd);
-/* Resets the connection now, and leaves the descriptor open. Returns false if it is not TCP. */
-bool net_reset(int fd);

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The export of the archive, backups and the list of certificates, as x400-admin and x400ctl give them."""
+import contextlib
 import http.client
 import io
 import json
@@ -48,7 +49,7 @@ def test_an_export_has_what_x400ctl_writes_and_names_what_is_damaged(console, tm
     whole = unpacked(olga.ask('GET', '/export/archive'))
     mta.ctl('archive', 'export', '--directory', tmp_path / 'out')
     assert len(whole) == 203 and whole == {one.name: one.read_bytes() for one in (tmp_path / 'out').iterdir()}
-    assert not list(console.state.glob('index*'))
+    assert not list(console.state.glob('export*'))
     wrong = olga.ask('GET', '/export/archive?filter=form:ann')
     assert wrong.status == 400 and 'did you mean from?' in wrong.body['message']
     assert console.person('alan', 'administrator').refusal('GET', '/export/archive') == (403, 'denied')
@@ -91,35 +92,32 @@ def test_downloads_that_break_off_do_not_look_whole(console, tmp_path):
     assert state() == {'possible': True, 'last': last}
 
 
-def begin_export_as_nginx_does(line, client):
-    """By default, nginx uses HTTP/1.0, in which only the end of the connection ends an export."""
-    line.sendall(f'GET /export/archive HTTP/1.0\r\nHost: localhost\r\nX-Forwarded-For: 192.0.2.1\r\n'
-                 f'Cookie: {client.headers["Cookie"]}\r\n\r\n'.encode())
-    export = http.client.HTTPResponse(line)
-    export.begin()
-    assert export.status == 200
-    return export
+def test_an_export_over_http_1_0_has_a_length_or_is_an_error(console):
+    """By default, nginx uses HTTP/1.0, which has no chunks to show where a response ends."""
+    @contextlib.contextmanager
+    def begin(target):
+        with socket.create_connection(('127.0.0.1', console.port), HANGS) as line:
+            line.sendall(f'GET {target} HTTP/1.0\r\nHost: localhost\r\n'
+                         f'Cookie: {olga.headers["Cookie"]}\r\n\r\n'.encode())
+            with http.client.HTTPResponse(line) as response:
+                response.begin()
+                yield response
 
-
-@pytest.mark.parametrize('cause', ['x400d is killed', 'x400-admin is killed', 'x400-admin stops'])
-def test_an_export_that_breaks_off_does_not_look_whole_to_a_proxy(console, cause):
     olga = console.person('olga', 'operator', contents=True)
     send_large(console.mta)
-    with socket.create_connection(('127.0.0.1', console.port), HANGS) as line:
-        whole = begin_export_as_nginx_does(line, olga).read()
-    assert tarfile.open(fileobj=io.BytesIO(whole)).getnames()[-1] == 'x400-archive/index.jsonl'
-    with socket.create_connection(('127.0.0.1', console.port), HANGS) as line:
-        export = begin_export_as_nginx_does(line, olga)
-        if cause == 'x400d is killed':
-            console.mta.kill()
-        elif cause == 'x400-admin is killed':
-            console.process.kill()
-            console.process.wait()
-            console.start()
-        else:
-            console.stop()
-        with pytest.raises(ConnectionResetError):
-            export.read()
+    wait_for(lambda: len(Api(console.mta).get('/v1/archive')['items']) == 2, 'both copies are archived')
+    for target in '/export/archive', '/api/v1/archive/mbox':
+        with begin(target) as export:
+            assert (export.status, export.headers['Content-Disposition']) == (200, 'attachment')
+            assert export.length == len(export.read()) == len(olga.get(target)) > 48 * 1024 * 1024
+    with begin('/live') as events:
+        assert events.status == 200 and events.readline()
+    console.state.rename(console.state.with_name('gone'))
+    console.state.write_text('no directory')
+    with begin('/api/v1/archive/mbox') as export:
+        assert export.status == 507 and b'proxy_http_version 1.1' in export.read()
+    console.state.unlink()
+    console.state.with_name('gone').rename(console.state)
 
 
 def test_all_certificates_with_what_is_wrong(consoles, tmp_path):

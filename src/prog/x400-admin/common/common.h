@@ -52,5 +52,8 @@ struct console {
 /* Takes the lock and returns a deep copy of *value. If member is not NULL, only that member of
  * *value is copied. */
 json_t *copy_under_lock(pthread_mutex_t *lock, json_t *const *value, const char *member);
+/* Creates a file in the state directory that disappears when it is closed. Returns -1 on failure.
+ */
+int console_open_nameless_file(const struct console *console);
 /* Prints a line on standard error, and returns the error. */
 int console_fail(int error, const char *format, ...) __attribute__((format(printf, 2, 3)));

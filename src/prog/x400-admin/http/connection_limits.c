@@ -78,16 +78,6 @@ void clients_remove(struct client *client)
     pthread_mutex_unlock(&lock);
 }
 
-void clients_reset_unframed(void)
-{
-    pthread_mutex_lock(&lock);
-    LIST_FOR(const struct client, client, &clients, link) {
-        if (client->has_unframed_response)
-            net_reset(client->fd);
-    }
-    pthread_mutex_unlock(&lock);
-}
-
 void clients_close_slow(int64_t timeout_ms)
 {
     pthread_mutex_lock(&lock);

@@ -17,8 +17,6 @@ struct client {
     struct net_watch watch;
     char source[IO_ADDR_TEXT];
     atomic_bool signed_in;
-    /* A response is being sent whose end is marked only by the end of the connection. */
-    atomic_bool has_unframed_response;
     /* The time since which we have been waiting for a request, or for the rest of one. It is
      * INT64_MAX while the client is waiting for us. */
     _Atomic int64_t awaited_since_ms;
@@ -29,7 +27,5 @@ struct client {
  * gets a chance to sign in. */
 void clients_add(struct client *client);
 void clients_remove(struct client *client);
-/* Resets the connections with an unframed response, so that it does not look complete. */
-void clients_reset_unframed(void);
 /* Also closes the connections of dead clients, so it must be called every few seconds. */
 void clients_close_slow(int64_t timeout_ms);

@@ -4,7 +4,9 @@
  * the replies: JSON, errors, files and streams. */
 #include "prog/x400-admin/http/request.h"
 
+#include "api/client/client.h"
 #include "api/spec/body.h"
+#include "base/error.h"
 #include "prog/x400-admin/common/audit.h"
 #include "text/utf8.h"
 #include "ua/json_text.h"
@@ -14,6 +16,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 enum { MESSAGE_MAX = 1024, FIELD_MAX = 64 };
@@ -210,7 +213,7 @@ void reply_discard(struct request *r)
         MHD_destroy_response(r->response);
     r->response = NULL;
     r->more = NULL;
-    r->has_unknown_length = false;
+    r->needs_chunks = false;
     r->status = 0;
 }
 
@@ -266,7 +269,63 @@ void reply_stream(struct request *r, unsigned status, const char *type, int64_t 
 
     assert(!r->more);
     r->more = more;
-    r->has_unknown_length = length < 0;
+    /* Truncated JSON is invalid, and a stream of events has no end. */
+    r->needs_chunks = length < 0 && strcmp(type, "application/json") != 0 &&
+                      strcmp(type, "text/event-stream") != 0;
     settle(r, status, type,
            MHD_create_response_from_callback(size, STREAM_BLOCK, read_stream, r, NULL));
+}
+
+/* The file may take half of the free space, because the store may be on the same disk. Returns its
+ * size, or X4_EFULL, or X4_ENET if the stream has broken off. */
+static int64_t spool(struct request *r, int fd)
+{
+    char block[STREAM_BLOCK];
+    struct statvfs disk;
+    uint64_t size = 0;
+    ssize_t len;
+
+    if (fd < 0 || fstatvfs(fd, &disk) != 0)
+        return X4_EFULL;
+    while ((len = read_stream(r, size, block, sizeof(block))) > 0 && !request_is_abandoned(r)) {
+        size += (uint64_t)len;
+        if (size > (uint64_t)disk.f_bavail * disk.f_frsize / 2 ||
+            write(fd, block, (size_t)len) != len)
+            return X4_EFULL;
+    }
+    return len == MHD_CONTENT_READER_END_OF_STREAM ? (int64_t)size : X4_ENET;
+}
+
+static enum MHD_Result copy_header(void *request, enum MHD_ValueKind kind, const char *name,
+                                   const char *value)
+{
+    (void)kind;
+    reply_header(request, name, value);
+    return MHD_YES;
+}
+
+void reply_from_spool(struct request *r)
+{
+    const int fd = console_open_nameless_file(r->console);
+    const int64_t size = spool(r, fd);
+    struct MHD_Response *streamed = r->response;
+
+    api_call_close(&r->call);
+    if (size >= 0 && streamed) {
+        r->response = MHD_create_response_from_fd64((uint64_t)size, fd);
+        MHD_get_response_headers(streamed, copy_header, r);
+        MHD_destroy_response(streamed);
+        if (r->response)
+            return;
+    }
+    if (fd >= 0)
+        close(fd);
+    reply_discard(r);
+    if (size == X4_EFULL)
+        reply_error(r, MHD_HTTP_INSUFFICIENT_STORAGE, "full",
+                    "over HTTP/1.0, this download needs more space than %s has; use HTTP/1.1 "
+                    "(in nginx, set proxy_http_version 1.1)",
+                    r->console->state);
+    else
+        reply_error(r, MHD_HTTP_BAD_GATEWAY, "network", "x400d aborted the download; try again");
 }

@@ -41,7 +41,7 @@ struct request {
     /* The state of a streamed response. These members are released with the request. */
     struct buf unsent;
     reply_more_fn *more;
-    bool has_unknown_length;
+    bool needs_chunks; /* Only the chunked encoding would show that the response is complete. */
     struct limiter_slot *slot;
     void *state;                          /* the handler's private data, from malloc() */
     void (*end)(struct request *request); /* releases the resources in "state"; may be NULL */
@@ -115,5 +115,9 @@ void reply_unsent(struct request *request, const char *type);
  * unknown. */
 void reply_stream(struct request *request, unsigned status, const char *type, int64_t length,
                   reply_more_fn *more);
+/* HTTP/1.0, which nginx uses by default, has no chunks, so a truncated download would look
+ * complete. This collects the stream in a file, and replaces the reply with one of known length,
+ * or with an error. */
+void reply_from_spool(struct request *request);
 /* Adds a header to the reply that one of the functions above has made. */
 void reply_header(struct request *request, const char *name, const char *value);

@@ -142,29 +142,6 @@ static void linger(const struct connection *c)
     }
 }
 
-/* HTTP/1.0, which nginx uses by default, has no chunks. A response of unknown length ends with the
- * connection, so an orderly close would make a truncated download look complete. The reset is
- * chosen in advance, because a killed process cannot choose. */
-static void begin_unframed_response(struct connection *c)
-{
-    c->client.has_unframed_response = true;
-    net_discard_on_close(c->client.fd);
-}
-
-/* A Unix socket cannot be reset. It stays silent instead, until the proxy times out. */
-static void end_unframed_response(struct connection *c, bool is_complete)
-{
-    struct pollfd hangup = {c->client.fd, POLLRDHUP};
-
-    c->client.has_unframed_response = false;
-    if (is_complete) {
-        net_deliver_on_close(c->client.fd);
-    } else if (!net_reset(c->client.fd)) {
-        while (!request_is_abandoned(&c->request))
-            poll(&hangup, 1, LINGER_MS);
-    }
-}
-
 static void request_ended(void *ctx, struct MHD_Connection *connection, void **context,
                           enum MHD_RequestTerminationCode why)
 {
@@ -175,8 +152,6 @@ static void request_ended(void *ctx, struct MHD_Connection *connection, void **c
     if (!c)
         return;
     clear_request(&c->request);
-    if (c->client.has_unframed_response)
-        end_unframed_response(c, why == MHD_REQUEST_TERMINATED_COMPLETED_OK);
     c->client.awaited_since_ms = clock_ms();
     if (c->should_linger && why == MHD_REQUEST_TERMINATED_COMPLETED_OK)
         linger(c);
@@ -281,8 +256,8 @@ static enum MHD_Result handle(void *ctx, struct MHD_Connection *connection, cons
      * may itself have ended the session. */
     if (!c->request.status && (request_length(&c->request) >= 0 || validate_session(&c->request)))
         c->request.handler->answer(&c->request);
-    if (c->request.has_unknown_length && strcmp(version, MHD_HTTP_VERSION_1_0) == 0)
-        begin_unframed_response(c);
+    if (c->request.needs_chunks && strcmp(version, MHD_HTTP_VERSION_1_0) == 0)
+        reply_from_spool(&c->request);
     return send_reply(&c->request);
 }
 
@@ -314,7 +289,6 @@ struct MHD_Daemon *http_start(struct console *console, int fd, bool tls)
 
 void http_stop(struct MHD_Daemon *server)
 {
-    clients_reset_unframed();
     if (server)
         MHD_stop_daemon(server);
 }

@@ -15,8 +15,6 @@
 #include "base/words.h"
 #include "prog/x400-admin/proxy/proxy.h"
 
-#include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -176,20 +174,12 @@ static bool export_more(struct request *request)
 
 /* ---- the request ----------------------------------------------------------------------------- */
 
-/* The file has no name once it is open, so it goes when the export or the process ends. */
 static FILE *open_index(const struct console *console)
 {
-    char path[PATH_MAX];
-    FILE *file;
-    int fd;
+    const int fd = console_open_nameless_file(console);
+    FILE *file = fd < 0 ? NULL : fdopen(fd, "w+");
 
-    snprintf(path, sizeof(path), "%s/index-XXXXXX", console->state);
-    fd = mkostemp(path, O_CLOEXEC);
-    if (fd < 0)
-        return NULL;
-    unlink(path);
-    file = fdopen(fd, "w+");
-    if (!file)
+    if (fd >= 0 && !file)
         close(fd);
     return file;
 }
