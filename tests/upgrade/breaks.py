@@ -52,6 +52,7 @@ BREAKS = {
         ('console', 'application/json; charset=utf-8 instead of')],
     'Copies of a site do not start by themselves': [],
     'The last administrator needs a password or certificate': [],
+    'Exports behind nginx need HTTP/1.1 to start at once': [],
     'Tracking keeps 62 days': [
         ('classes', 'tracking-retention/default')],
 }
