@@ -55,7 +55,7 @@ struct connector_figures {
      * suitable local-address, or "" if the cluster has no virtual address. */
     const char *suggested_source;
     int64_t maintenance_until_ms; /* 0 outside a maintenance window */
-    bool enabled, paused, has_planned_pause;
+    bool enabled, paused;
     bool is_in_use;        /* An association is open, or being opened. */
     bool has_test;         /* The connector's kind supports connectors_ping(). */
     bool sendable;         /* A message is ready, and is not blocked by a pause. */

@@ -27,7 +27,6 @@ bool connector_figures(const struct mta_queue *queue, struct connector_figures *
         .paused = connector_is_paused(c),
         .maintenance_until_ms =
             connector_is_in_maintenance(c) ? connector_current_pause(c)->until_ms : 0,
-        .has_planned_pause = connector_planned_pause(c) != NULL,
         .has_test = c->kind->ping != NULL,
         .sendable = connector_sendable(c) > 0,
         .max_open_retries = MTA_OPENS_UNLIMITED,
