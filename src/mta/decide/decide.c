@@ -23,19 +23,24 @@ static size_t recipient_count(const struct mta_work *w)
     return mta_work_envelope(w)->recipients.count;
 }
 
-/* Returns true if a test has failed, and logs the extension that was the cause. */
-static bool is_refused(struct mta_work *w, const struct mta_refusal *r, const char *function)
+static void log_unsupported(struct mta_work *w, const struct mta_refusal *r, const char *function)
 {
     struct buf name;
 
     if (!r->unsupported)
-        return r->text != NULL;
+        return;
     buf_init(&name, LIMIT_EVENT_TEXT);
     mts_extension_print_id(r->unsupported, &name);
     MTA_WORK_EVENT(w, EVENT_CRITICAL_UNSUPPORTED, EV_STR("mts-id", w->mts_id),
                    EV_SLICE("extension", buf_view(&name)), EV_STR("function", function));
     buf_free(&name);
-    return true;
+}
+
+/* Returns true if a test has failed, and logs the extension that was the cause. */
+static bool is_refused(struct mta_work *w, const struct mta_refusal *r, const char *function)
+{
+    log_unsupported(w, r, function);
+    return r->text != NULL;
 }
 
 /* ---- tests of the whole object; each says whether it ends here ------------------------------- */
@@ -252,20 +257,6 @@ static void refuse_malformed(struct mta_work *w, uint32_t i)
     mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION, why);
 }
 
-/* Redirects a recipient that is a local address of a contact. False: it is none. */
-static bool to_contact(struct mta_work *w, uint32_t i)
-{
-    struct mta_party party = {.object = NULL};
-    struct mta_verdict v;
-
-    if (w->mta->settings->has_contacts)
-        party = mta_work_party(w, &mta_work_fields(w, i)->name);
-    if (!mta_party_forwards(&party, &v))
-        return false;
-    mta_redirect_or_fail(w, i, &v);
-    return true;
-}
-
 static bool is_missing_here(struct mta_route route)
 {
     return route.why == MTA_ROUTE_NOT_SHARED || route.why == MTA_ROUTE_NOT_HERE;
@@ -324,13 +315,52 @@ static void refuse_altered(struct mta_work *w, uint32_t i)
                            "not relayed in the originator's name");
 }
 
+static void to_connector(struct mta_work *w, uint32_t i, const struct mta_destination *destination)
+{
+    const struct mta_route choice =
+        destination->has_route ? destination->route : mta_route_recipient(w, i, "");
+    const struct conf_object *mailbox = mailbox_for_receipt(w, mta_work_fields(w, i), choice);
+
+    if (w->error)
+        return;
+    if (mailbox)
+        to_mailbox(w, i, mailbox);
+    else if (!choice.queue)
+        no_way(w, i, choice.why);
+    else if (w->next_history.borrowed & MTA_BORROWED_ALTERED)
+        refuse_altered(w, i);
+    else if (mta_loop_is_found(w, i, &choice))
+        mta_fail_loop(w, i);
+    else
+        mta_enqueue_recipient(w, &choice, i);
+}
+
+static void decide_without_mailbox(struct mta_work *w, uint32_t i,
+                                   const struct mta_destination *destination)
+{
+    struct mta_disposition d;
+    const int error = mta_find_disposition(w->mta->settings, mta_work_fields(w, i), w->arena, &d);
+
+    if (error) {
+        w->error = error;
+        return;
+    }
+    switch (d.action) {
+    case MTA_REFUSE:
+        log_unsupported(w, &d.refusal, "transfer");
+        mta_fail_recipient(w, i, d.refusal.reason, d.refusal.diagnostic, d.refusal.text);
+        break;
+    case MTA_EXPAND_LIST: mta_expand(w, i, d.object); break;
+    case MTA_FORWARD_TO_CONTACT: mta_redirect_or_fail(w, i, &d.forwarding); break;
+    case MTA_RELAY: to_connector(w, i, destination); break;
+    }
+}
+
 void mta_decide_recipient(struct mta_work *w, uint32_t i)
 {
     const struct mts_recipient *r = mta_work_fields(w, i);
     const struct conf_object *mailbox;
     struct mta_destination destination;
-    struct mta_refusal refusal;
-    struct mta_route choice;
 
     if (r->unread) {
         refuse_malformed(w, i);
@@ -346,32 +376,10 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
         resolve_receipt(w, i, &destination);
     if (w->error || mta_mail_rules_apply(w, i, &destination))
         return;
-    if (mailbox) {
-        if (!mta_dedup_deputy_has_copy(w, i))
-            to_mailbox(w, i, mailbox);
-        return;
-    }
-    refusal = mta_test_transfer(r);
-    if (is_refused(w, &refusal, "transfer")) {
-        mta_fail_recipient(w, i, refusal.reason, refusal.diagnostic, refusal.text);
-        return;
-    }
-    if (mta_expand(w, i) || to_contact(w, i))
-        return;
-    choice = destination.has_route ? destination.route : mta_route_recipient(w, i, "");
-    mailbox = mailbox_for_receipt(w, r, choice);
-    if (w->error)
-        return;
-    if (mailbox)
+    if (!mailbox)
+        decide_without_mailbox(w, i, &destination);
+    else if (!mta_dedup_deputy_has_copy(w, i))
         to_mailbox(w, i, mailbox);
-    else if (!choice.queue)
-        no_way(w, i, choice.why);
-    else if (w->next_history.borrowed & MTA_BORROWED_ALTERED)
-        refuse_altered(w, i);
-    else if (mta_loop_is_found(w, i, &choice))
-        mta_fail_loop(w, i);
-    else
-        mta_enqueue_recipient(w, &choice, i);
 }
 
 /* All recipients of a deferred object wait in one item, and are routed at its time (R2.9). */

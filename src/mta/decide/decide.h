@@ -77,13 +77,12 @@ void mta_fail_finally(struct mta_work *work, uint32_t recipient, int64_t diagnos
 
 /* ---- expand.c -------------------------------------------------------------------------------- */
 
-/* If the recipient is a local list, expands it, rejects it or answers the probe. Returns false if
- * it is not a local list. */
-bool mta_expand(struct mta_work *work, uint32_t recipient);
+/* Expands the list that the recipient names, rejects the message, or answers the probe. */
+void mta_expand(struct mta_work *work, uint32_t recipient, const struct conf_object *list);
 
 /* ---- empty_list.c ---------------------------------------------------------------------------- */
 
 /* Returns true if the recipient must bounce because its list reaches nobody. This is not so for an
  * empty list within a local list that has other members. */
-bool mta_list_is_dead_end(struct mta_work *work, uint32_t recipient,
-                          const struct conf_object *list);
+bool mta_list_is_dead_end(struct mta_work *work, uint32_t recipient, const struct conf_object *list,
+                          struct ber_list expansions);

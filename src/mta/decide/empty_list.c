@@ -5,6 +5,7 @@
 #include "mta/decide/decide.h"
 #include "mta/dedup/claim.h"
 #include "mta/dedup/dedup.h"
+#include "mta/routing/admission.h"
 
 static struct mta_claim fact(const char *party, const char *word)
 {
@@ -39,30 +40,33 @@ static bool is_left_out(void *work, const struct mta_party *member)
     return !mta_claim_is_noted(w, fact(member->key, "named"));
 }
 
-static bool reaches_nobody(struct mta_work *w, const struct conf_object *list)
+static int reaches_nobody(void *work, const struct conf_object *list)
 {
+    struct mta_work *w = work;
     const struct mta_member_filter filter = {is_left_out, w};
     int result;
 
     if (mta_claim_is_noted(w, fact(list->dn, "reaches somebody")))
-        return false;
+        return 0;
     if (mta_claim_is_noted(w, fact(list->dn, "reaches nobody")))
-        return true;
+        return 1;
     result = mta_list_reaches_nobody_with(mta_directory(w->mta), list, filter);
-    if (result < 0)
-        w->error = result;
     mta_claim_note(w, fact(list->dn, result > 0 ? "reaches nobody" : "reaches somebody"));
-    return result > 0;
+    return result;
 }
 
-bool mta_list_is_dead_end(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+bool mta_list_is_dead_end(struct mta_work *w, uint32_t recipient, const struct conf_object *list,
+                          struct ber_list expansions)
 {
-    const struct conf_object *outermost = list;
+    const int result = mta_test_empty_list(
+        &(struct mta_list_arrival){.directory = mta_directory(w->mta),
+                                   .list = list,
+                                   .expansions = expansions,
+                                   .is_redirected = mta_is_redirected(w, recipient),
+                                   .reaches_nobody = reaches_nobody,
+                                   .ctx = w});
 
-    if (!reaches_nobody(w, list))
-        return false;
-    if (!mta_is_redirected(w, recipient) &&
-        mta_list_outermost(mta_directory(w->mta), mta_work_expansions(w), &outermost))
-        w->error = X4_ENOMEM;
-    return reaches_nobody(w, outermost);
+    if (result < 0)
+        w->error = result;
+    return result > 0;
 }

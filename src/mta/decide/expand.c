@@ -448,7 +448,7 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
     if (is_loop || mta_dedup_has_copy(w, i, list->dn)) {
         end_second_visit(w, i, list, is_loop);
     } else if (accepts(w, i, list, history.count)) {
-        if (mta_list_is_dead_end(w, i, list))
+        if (mta_list_is_dead_end(w, i, list, history))
             refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, MTA_TO_AN_EMPTY_LIST);
         else if (w->kind == STORE_PROBE)
             answer_probe(w, i, list);
@@ -459,12 +459,9 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
     }
 }
 
-bool mta_expand(struct mta_work *w, uint32_t i)
+void mta_expand(struct mta_work *w, uint32_t i, const struct conf_object *list)
 {
-    const struct conf_object *list = mta_work_list(w, &mta_work_fields(w, i)->name);
-
-    if (list && !mta_list_end_hidden_loop(w, i, list) &&
-        !mta_list_deputy_fail_unnamed(w, i, list) && mta_dedup_may_deliver(w, i))
+    if (!mta_list_end_hidden_loop(w, i, list) && !mta_list_deputy_fail_unnamed(w, i, list) &&
+        mta_dedup_may_deliver(w, i))
         decide(w, i, list);
-    return list != NULL;
 }

@@ -7,19 +7,11 @@
  * fails. */
 #include "mta/dedup/claim.h"
 #include "mta/forecast/resolve.h"
+#include "mta/forecast/takers.h"
 
 #include "conf/directory/rules/rules.h"
 #include "mta/decide/decide.h"
 #include "mta/decide/list_loop.h"
-
-enum taker { NOBODY, ELSEWHERE, HERE };
-
-struct search {
-    struct mta_work *w;
-    const struct conf_object *lists[MTA_MEMBERS_AT_ONCE]; /* the deputy, and the lists in it */
-    size_t count;
-    size_t returned; /* members whose copies are known to have come back */
-};
 
 static struct mta_claim led_back(const struct conf_object *deputy_list, const char *member)
 {
@@ -142,27 +134,16 @@ static void note_return(struct mta_work *w, uint32_t i, const struct conf_object
     arena_free(&scratch);
 }
 
-static enum taker visit_later(struct search *s, const struct conf_object *list)
-{
-    size_t at = 0;
-
-    while (at < s->count && s->lists[at] != list)
-        at++;
-    if (list && at == s->count && s->count < MTA_MEMBERS_AT_ONCE)
-        s->lists[s->count++] = list;
-    return NOBODY;
-}
-
 /* Behind 1984 P1 a member's copy has no history, so its failure would not reach the list. */
-static enum taker judge_elsewhere(struct mta_work *w, const struct or_address *to)
+static enum mta_taker judge_elsewhere(struct mta_work *w, const struct or_address *to)
 {
-    return mta_route_address(w, to).to_1984 ? NOBODY : ELSEWHERE;
+    return mta_route_address(w, to).to_1984 ? MTA_NO_TAKER : MTA_TAKER_ELSEWHERE;
 }
 
-static enum taker follow_mailbox(struct search *s, const struct mta_party *member,
-                                 struct arena *arena)
+static enum mta_taker follow_mailbox(struct mta_taker_search *s, const struct mta_party *member,
+                                     struct arena *arena)
 {
-    struct mta_work *w = s->w;
+    struct mta_work *w = s->ctx;
     const struct mta_route_question question = {.to = &member->name.address, .is_brief = true};
     struct mta_route_resolved f;
     int error;
@@ -170,77 +151,66 @@ static enum taker follow_mailbox(struct search *s, const struct mta_party *membe
     /* The mailbox has the message. It is not asked again, because this very message may have filled
      * it. */
     if (mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_SERVED, .party = member->key}))
-        return HERE;
+        return MTA_TAKER_HERE;
     error = mta_route_resolve(mta_work_lookups(w), question, arena, &f);
     if (error) {
         w->error = error;
-        return NOBODY;
+        return MTA_NO_TAKER;
     }
     if (f.route.list)
-        return visit_later(s, directory_find(mta_directory(w->mta), f.route.list));
+        return mta_search_list_later(s, directory_find(mta_directory(w->mta), f.route.list));
     if (f.route.needs_1988) /* judge_elsewhere() counts no member behind 1984 P1. */
-        return NOBODY;
+        return MTA_NO_TAKER;
     /* A mail rule may yet redirect this member's copy, so the answer must not be final. */
     if (f.route.mailbox || f.route.no_route)
-        return has_redirect_rules(w) ? ELSEWHERE : HERE;
+        return has_redirect_rules(w) ? MTA_TAKER_ELSEWHERE : MTA_TAKER_HERE;
     return judge_elsewhere(w, f.count ? &f.redirection[f.count - 1].to : question.to);
 }
 
-static enum taker judge_member(struct search *s, const struct conf_object *list, size_t n,
-                               struct arena *arena)
+static enum mta_taker judge_member(struct mta_taker_search *s, const struct conf_object *list,
+                                   size_t n, struct arena *arena)
 {
-    struct mta_work *w = s->w;
+    struct mta_work *w = s->ctx;
     struct mta_party member;
 
     if (mta_party_read(mta_directory(w->mta), list, conf_item(list, "members", n), arena,
                        &member)) {
         w->error = X4_ENOMEM;
-        return NOBODY;
+        return MTA_NO_TAKER;
     }
     if (is_exempted(w, &member))
-        return NOBODY;
+        return MTA_NO_TAKER;
     if (mta_party_is_list(&member) && has_redirect_rules(w) &&
         mta_claim_exists(w, list_led_back(s->lists[0], member.key)))
-        return NOBODY;
+        return MTA_NO_TAKER;
     if (mta_party_is_list(&member))
-        return visit_later(s, member.object);
+        return mta_search_list_later(s, member.object);
     if (mta_claim_exists(w, led_back(s->lists[0], member.key))) {
         s->returned++;
-        return NOBODY;
+        return MTA_NO_TAKER;
     }
     return member.object ? follow_mailbox(s, &member, arena)
                          : judge_elsewhere(w, &member.name.address);
 }
 
-/* Reads at most MTA_MEMBERS_AT_ONCE members. After the first taker it reads as many more members as
- * have come back so far. What the store knows of these is then fetched together, so that the
- * decision need not be repeated for each of them. A taker below `least` is ignored. */
-static enum taker find_taker(struct mta_work *w, const struct conf_object *deputy_list,
-                             enum taker least)
+static enum mta_taker judge_in_scratch_arena(struct mta_taker_search *s,
+                                             const struct conf_object *list, size_t n)
 {
-    struct search s = {.w = w, .lists = {deputy_list}, .count = 1};
-    enum taker taker = NOBODY;
-    size_t read = 0, most = MTA_MEMBERS_AT_ONCE;
+    struct arena arena;
+    enum mta_taker taker;
 
-    for (size_t i = 0; i < s.count && read < most; i++) {
-        const size_t members = conf_count(s.lists[i], "members");
-
-        for (size_t n = 0; n < members && read < most; n++) {
-            struct arena arena;
-            enum taker member;
-
-            arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-            member = judge_member(&s, s.lists[i], n, &arena);
-            arena_free(&arena);
-            read++;
-            if (taker != NOBODY || member < least)
-                continue;
-            taker = member;
-            if (read + s.returned < most)
-                most = read + s.returned;
-        }
-    }
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    taker = judge_member(s, list, n, &arena);
+    arena_free(&arena);
     return taker;
+}
+
+static enum mta_taker find_taker(struct mta_work *w, const struct conf_object *deputy_list,
+                                 enum mta_taker least)
+{
+    struct mta_taker_search search = {.judge = judge_in_scratch_arena, .ctx = w};
+
+    return mta_find_taker(&search, deputy_list, least);
 }
 
 /* Thousands of members may be away, so an answer that cannot change is kept for the transaction. */
@@ -251,7 +221,7 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
     const struct mta_claim deserted = led_back(list, list->dn);
     const struct mta_claim unnamed = of_list(list, UNNAMED, 0);
     const struct mta_claim relied_on = of_list(list, RELIED_ON, 0);
-    enum taker taker;
+    enum mta_taker taker;
 
     if (mta_claim_exists(w, taken))
         return true;
@@ -259,21 +229,21 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
         return false;
     note_exempted(w);
     note_return(w, recipient, list);
-    taker = find_taker(w, list, ELSEWHERE);
-    if (taker == ELSEWHERE && mta_claim_exists(w, unnamed))
-        taker = NOBODY;
-    if (taker == ELSEWHERE)
+    taker = find_taker(w, list, MTA_TAKER_ELSEWHERE);
+    if (taker == MTA_TAKER_ELSEWHERE && mta_claim_exists(w, unnamed))
+        taker = MTA_NO_TAKER;
+    if (taker == MTA_TAKER_ELSEWHERE)
         mta_claim_add(w, relied_on);
     else
-        mta_claim_note(w, taker == HERE ? taken : deserted);
-    return taker != NOBODY;
+        mta_claim_note(w, taker == MTA_TAKER_HERE ? taken : deserted);
+    return taker != MTA_NO_TAKER;
 }
 
 /* ---- copies that come back without their histories ------------------------------------------- */
 
 bool mta_list_has_local_taker(struct mta_work *w, const struct conf_object *list)
 {
-    return find_taker(w, list, HERE) == HERE;
+    return find_taker(w, list, MTA_TAKER_HERE) == MTA_TAKER_HERE;
 }
 
 /* The first claim holds whatever redirections led to the list. The others hold for any recipient

@@ -289,8 +289,7 @@ static void track_skipped(struct mta_work *w, uint32_t i, const struct conf_rule
 bool mta_is_distress_traffic(struct mta_work *w)
 {
     return (w->next_history.is_distress || w->next_history.answers_distress) &&
-           w->mta->settings->has_air_traffic &&
-           !mta_is_internet_source(w->mta, mta_original_source(w->root, w->arena));
+           mta_accepts_distress_from(w->mta, mta_original_source(w->root, w->arena));
 }
 
 static bool apply_rules(struct mta_work *w, uint32_t i, struct mta_destination *destination,

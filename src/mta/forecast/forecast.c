@@ -8,6 +8,7 @@
 #include "mta/config/lists.h"
 #include "mta/config/settings.h"
 #include "mta/core/state.h"
+#include "mta/forecast/takers.h"
 
 /* A recipient that is still to be followed. */
 struct branch {
@@ -202,62 +203,51 @@ static void end_branch(struct walk *w, const struct branch *b, const struct mta_
 
 /* ---- mail that is redirected to a list which has already had it ------------------------------ */
 
-/* The lists that are searched for a member who takes the message. */
-struct taker_search {
-    const char *lists[MTA_MEMBERS_AT_ONCE];
-    size_t count;
+/* The mail that the list passes to its members. */
+struct member_mail {
+    struct walk *walk;
+    struct mta_route_question question;
 };
 
-/* As in decide/list_deputy.c, a failure counts because it is reported, and a member behind 1984 P1
- * does not count, because its copy could come back unnoticed. */
-static bool is_taker(struct walk *w, struct taker_search *s, struct mta_route_question question)
+/* A failure counts as a taker because it is reported. A member behind 1984 P1 does not, because its
+ * copy could come back unnoticed. */
+static enum mta_taker judge_member(struct mta_taker_search *search, const struct conf_object *list,
+                                   size_t n)
 {
+    const struct member_mail *mail = search->ctx;
+    struct walk *w = mail->walk;
+    const struct directory *directory = mta_directory(w->lookups->mta);
+    struct mta_route_question question = mail->question;
+    struct mta_party member;
     struct mta_route_resolved r;
     struct mta_next_hop hop;
 
-    if (!is_ok(w, mta_route_resolve_with_rules(w->lookups, question, w->arena, &r)))
-        return true;
+    question.to = &member.name.address;
+    if (!may_branch(w) ||
+        !is_ok(w,
+               mta_party_read(directory, list, conf_item(list, "members", n), w->arena, &member)) ||
+        !is_ok(w, mta_route_resolve_with_rules(w->lookups, question, w->arena, &r)))
+        return MTA_TAKER_HERE;
     if (r.route.needs_1988)
-        return false;
-    if (r.route.chosen >= 0)
-        return !mta_describe_next_hop(w->lookups->mta, destination_of(&r.route), &hop) ||
-               !hop.to_1984;
-    if (!r.route.list)
-        return true;
-    for (size_t i = 0; i < s->count; i++) {
-        if (s->lists[i] == r.route.list)
-            return false;
-    }
-    if (s->count < MTA_MEMBERS_AT_ONCE)
-        s->lists[s->count++] = r.route.list;
-    return false;
+        return MTA_NO_TAKER;
+    if (r.route.list)
+        return mta_search_list_later(search, directory_find(directory, r.route.list));
+    if (r.route.chosen < 0)
+        return MTA_TAKER_HERE;
+    if (mta_describe_next_hop(w->lookups->mta, destination_of(&r.route), &hop) && hop.to_1984)
+        return MTA_NO_TAKER;
+    return MTA_TAKER_ELSEWHERE;
 }
 
-/* Returns true if the list has a member whose mail does not lead back to the list. */
 static bool has_taker(struct walk *w, const struct branch *b, const char *dn)
 {
-    const struct directory *directory = mta_directory(w->lookups->mta);
-    struct taker_search s = {.lists = {dn}, .count = 1};
-    struct mta_route_question question = b->question;
+    const struct conf_object *list = directory_find(mta_directory(w->lookups->mta), dn);
+    struct member_mail mail = {w, b->question};
+    struct mta_taker_search search = {.judge = judge_member, .ctx = &mail};
 
-    if (!is_ok(w, mta_question_expand(&question, directory_find(directory, dn), w->arena)))
+    if (!is_ok(w, mta_question_expand(&mail.question, list, w->arena)))
         return true;
-    for (size_t i = 0; i < s.count; i++) {
-        const struct conf_object *list = directory_find(directory, s.lists[i]);
-
-        for (size_t n = 0; n < conf_count(list, "members"); n++) {
-            const char *item = conf_item(list, "members", n);
-            struct mta_party member;
-
-            if (!may_branch(w) ||
-                !is_ok(w, mta_party_read(directory, list, item, w->arena, &member)))
-                return true;
-            question.to = &member.name.address;
-            if (is_taker(w, &s, question))
-                return true;
-        }
-    }
-    return false;
+    return mta_find_taker(&search, list, MTA_TAKER_ELSEWHERE) != MTA_NO_TAKER;
 }
 
 static void end_second_visit(struct walk *w, const struct branch *b, const char *list)

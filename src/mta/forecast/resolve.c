@@ -208,19 +208,9 @@ static int follow_redirection(struct resolution *r, const char *dn, const char *
     return error ? error : follow(r);
 }
 
-/* As in decide/empty_list.c. Returns 1 if the mail bounces, 0 if not, or X4_ENOMEM. */
-static int is_dead_end(const struct resolution *r, const struct conf_object *list,
-                       struct ber_list passed)
+static int reaches_nobody(void *mta, const struct conf_object *list)
 {
-    const struct directory *directory = mta_directory(r->lookups->mta);
-    const int is_empty = mta_list_reaches_nobody(directory, list);
-
-    if (is_empty <= 0 ||
-        mts_extension_find(&r->mail.recipient.extensions, MTS_EXT_REDIRECTION_HISTORY))
-        return is_empty;
-    if (mta_list_outermost(directory, passed, &list))
-        return X4_ENOMEM;
-    return mta_list_reaches_nobody(directory, list);
+    return mta_list_reaches_nobody(mta_directory(mta), list);
 }
 
 static int end_at_list(struct resolution *r, const struct conf_object *list)
@@ -241,7 +231,14 @@ static int end_at_list(struct resolution *r, const struct conf_object *list)
         return refusal.error;
     if (refusal.why)
         return end_at(r, MTA_OBSTACLE_RESTRICTED, refusal.why);
-    result = is_dead_end(r, list, passed);
+    result = mta_test_empty_list(&(struct mta_list_arrival){
+        .directory = mta_directory(r->lookups->mta),
+        .list = list,
+        .expansions = passed,
+        .is_redirected =
+            mts_extension_find(&r->mail.recipient.extensions, MTS_EXT_REDIRECTION_HISTORY),
+        .reaches_nobody = reaches_nobody,
+        .ctx = r->lookups->mta});
     return result > 0 ? end_at(r, MTA_OBSTACLE_EMPTY_LIST, MTA_TO_AN_EMPTY_LIST) : result;
 }
 
@@ -299,14 +296,11 @@ static int end_at_connector(struct resolution *r)
                   route->no_route);
 }
 
-/* The order is that of mta_decide_recipient(). */
 static int follow_recipient(struct resolution *r)
 {
     struct mta *mta = r->lookups->mta;
     const struct conf_object *mailbox;
-    struct mta_refusal refusal;
-    struct mta_verdict contact;
-    struct mta_party party;
+    struct mta_disposition d;
     int error = mta_find_mailbox(mta, r->question.to, &mailbox);
 
     if (!error && mailbox)
@@ -315,18 +309,18 @@ static int follow_recipient(struct resolution *r)
         return error;
     if (mailbox)
         return follow_mailbox(r, mailbox);
-    refusal = mta_test_transfer(&r->mail.recipient);
-    if (refusal.text)
-        return end_with_refusal(r, refusal);
-    error = mta_find_party(mta->settings, &r->mail.recipient.name, r->arena, &party);
+    error = mta_find_disposition(mta->settings, &r->mail.recipient, r->arena, &d);
     if (error)
         return error;
-    if (mta_party_is_list(&party))
-        return end_at_list(r, party.object);
-    if (!mta_party_forwards(&party, &contact))
-        return end_at_connector(r);
-    r->out->route = (struct mta_route_explained){.mailbox = party.object->dn, .chosen = -1};
-    return follow_redirection(r, party.object->dn, contact.deputy, contact.text);
+    switch (d.action) {
+    case MTA_REFUSE: return end_with_refusal(r, d.refusal);
+    case MTA_EXPAND_LIST: return end_at_list(r, d.object);
+    case MTA_FORWARD_TO_CONTACT:
+        r->out->route = (struct mta_route_explained){.mailbox = d.object->dn, .chosen = -1};
+        return follow_redirection(r, d.object->dn, d.forwarding.deputy, d.forwarding.text);
+    case MTA_RELAY: break;
+    }
+    return end_at_connector(r);
 }
 
 static int follow(struct resolution *r)
@@ -369,13 +363,6 @@ static int test_originator(struct resolution *r, const struct mta_route_question
     if (error || !*why || r->out->route.no_route)
         return error;
     return end_at(r, MTA_OBSTACLE_OTHER, *why);
-}
-
-/* As in real mail, a message from the Internet cannot claim to be a distress message. */
-static bool is_distress_traffic(const struct mta *mta, const struct mta_route_question *q)
-{
-    return q->is_distress && mta->settings->has_air_traffic &&
-           !(q->from && mta_is_internet_source(mta, q->from));
 }
 
 /* Sets no_route in the result if the message fails for all recipients. */
@@ -461,7 +448,9 @@ int mta_route_resolve_with_rules(struct mta_lookups *lookups, struct mta_route_q
     int error;
 
     clear_result(out);
-    lookups->ignores_default_quota = is_distress_traffic(lookups->mta, &question);
+    lookups->ignores_default_quota =
+        question.is_distress &&
+        mta_accepts_distress_from(lookups->mta, question.from ? question.from : "");
     if (rules && !question.is_rule_copy) {
         out->rules = arena_array(arena, rules->count, sizeof(*out->rules));
         if (!out->rules)

@@ -9,6 +9,7 @@
  * decide/. */
 #pragma once
 
+#include "mta/config/lists.h"
 #include "mta/config/settings.h"
 #include "mts/envelope.h"
 
@@ -35,5 +36,29 @@ struct mta_refusal mta_test_limits(const struct mta_tested_message *message);
 /* Tests a recipient that has a local mailbox. */
 struct mta_refusal mta_test_delivery(const struct mts_envelope *envelope,
                                      const struct mts_recipient *recipient);
-/* Tests any other recipient, before it is expanded, redirected or routed. */
-struct mta_refusal mta_test_transfer(const struct mts_recipient *recipient);
+
+/* What happens to a recipient that has no mailbox, after the mail rules have let it pass. */
+struct mta_disposition {
+    enum { MTA_REFUSE, MTA_EXPAND_LIST, MTA_FORWARD_TO_CONTACT, MTA_RELAY } action;
+    struct mta_refusal refusal;       /* for MTA_REFUSE */
+    const struct conf_object *object; /* the list or the contact */
+    struct mta_verdict forwarding;    /* for a contact */
+};
+
+/* Returns X4_OK or X4_ENOMEM. */
+int mta_find_disposition(const struct mta_settings *settings, const struct mts_recipient *recipient,
+                         struct arena *arena, struct mta_disposition *out);
+
+struct mta_list_arrival {
+    const struct directory *directory;
+    const struct conf_object *list;
+    struct ber_list expansions; /* the lists that the mail has passed */
+    bool is_redirected;
+    /* Like mta_list_reaches_nobody(), but may leave out exempted members and cache its results. */
+    int (*reaches_nobody)(void *ctx, const struct conf_object *list);
+    void *ctx;
+};
+
+/* Returns 1 if the mail bounces because it would reach nobody, 0 if not, or X4_ENOMEM. An empty
+ * list within another list causes no bounce as long as the outer list reaches somebody. */
+int mta_test_empty_list(const struct mta_list_arrival *arrival);

@@ -173,6 +173,11 @@ bool mta_is_internet_source(const struct mta *mta, const char *source)
     return gateway && gateway->class_->id == CONF_GATEWAY;
 }
 
+bool mta_accepts_distress_from(const struct mta *mta, const char *source)
+{
+    return mta->settings->has_air_traffic && !mta_is_internet_source(mta, source);
+}
+
 /* Internet mail carries no air traffic messages, and anybody can begin a text with "PRI: SS". On a
  * site with air traffic, any other source may relay a real distress message, even a malformed
  * one. */

@@ -42,3 +42,5 @@ const struct conf_rule *mta_rule_search_next(struct mta_rule_search *search);
 bool mta_rule_search_test(struct mta_rule_search *search, const struct conf_rule *rule);
 /* Returns true if `source` is the connector of a gateway to Internet mail. */
 bool mta_is_internet_source(const struct mta *mta, const char *source);
+/* Returns false if mail from `source` gets no privileges by claiming to be a distress message. */
+bool mta_accepts_distress_from(const struct mta *mta, const char *source);
