@@ -94,17 +94,7 @@ def test_the_same_file_twice_is_two_messages_and_old_records_go(mta, drop):
     os.utime(drop.folders / '.work/followed' / old['id'], (1, 1))
     assert drop.once().statuses('bob') == [new]
     links = [json.loads(link.read_text()) for link in (drop.folders / '.work/submitted').iterdir()]
-    assert links == [{'id': new['id']}] * 2  # One of them has the name that release 0.6 uses.
-
-
-def test_a_downgraded_x400drop_can_find_the_file_of_a_report(drop):
-    """Release 0.6 looks for the FNV-1a hash of the MTS identifier in lower case."""
-    drop.put('bob', 'order.edi')
-    [status] = drop.once().statuses('bob')
-    digest = 0xcbf29ce484222325
-    for octet in status['mts-id'].lower().encode():
-        digest = (digest ^ octet) * 0x100000001b3 % 2 ** 64
-    assert json.loads((drop.folders / f'.work/submitted/{digest:016x}').read_text()) == {'id': status['id']}
+    assert links == [{'id': new['id']}]
 
 
 def test_what_cannot_be_sent_comes_back(mta):
@@ -288,7 +278,7 @@ def test_names_from_outside_stay_in_the_folder(mta, drop, tmp_path):
     records = 'seen', 'received'
     left = [p.name for p in drop.folders.rglob('*') if p.is_file() and p.parent.name not in records]
     assert sorted(left) == ['.health', 'clock', 'end-of-run', 'identity', 'instance', 'kept-without-limit',
-                            'lock', 'mailbox']
+                            'lock', 'mailbox', 'version']
 
 
 def test_a_folder_that_is_a_link_holds_up_only_its_own_mail(mta, drop, tmp_path):

@@ -139,6 +139,7 @@ def test_another_mailbox_is_checked_anew_and_old_mail_gets_no_receipt(office, wi
 
 
 def convert_to_release_0_4(drop):
+    (drop.folders / '.work/version').unlink()
     (drop.folders / '.work/previously-fetched').unlink(missing_ok=True)
     identity = drop.folders / '.work/identity'
     identity.write_text(json.dumps({'id': json.loads(identity.read_text())['id']}))
@@ -155,6 +156,7 @@ def test_old_mail_is_kept_apart_after_release_0_4_has_failed_to_log_in(office, w
 
 
 def convert_to_release_0_5(drop):
+    (drop.folders / '.work/version').unlink()
     path = drop.folders / '.work/previously-fetched'
     path.write_text(json.dumps({'mailbox': json.loads(path.read_text())['mailbox'], 'entries': {}}))
 

@@ -4,6 +4,7 @@
 
 #include "prog/x400drop/core/folders.h"
 #include "prog/x400drop/mailbox/mailbox.h"
+#include "prog/x400drop/records/migration.h"
 
 #include <stdio.h>
 
@@ -69,6 +70,8 @@ int test_configuration(struct drop *d)
     struct entry_count count = {.total = 0};
     int error = folders_open_top(d);
 
+    if (!error)
+        error = migration_check_version(d);
     if (!error)
         error = d->client->backend->observe(d, 0);
     for (size_t i = 0; !error && i < d->partner_count; i++)

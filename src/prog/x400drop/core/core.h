@@ -116,9 +116,8 @@ struct drop {
     int64_t restored_ms;    /* when x400-backup restored the folders; 0: never */
     json_t *restore;        /* the record of that restore, or NULL; see restored.h */
     struct path_watch *watches[DROP_WATCHES];
-    bool folders_record_first_listing; /* False if release 0.4 or earlier has created them. */
-    struct path last_unlimited_id;     /* see history_open(); empty if there is none */
-    json_t *previously_fetched;        /* see incoming/previously_fetched.h */
+    struct path last_unlimited_id; /* see history_open(); empty if there is none */
+    json_t *previously_fetched;    /* see incoming/previously_fetched.h */
 
     struct fault **faults; /* the active faults, sorted by check and object; see fault.h */
     size_t fault_count;
@@ -141,7 +140,6 @@ struct drop {
         int64_t valid_s;          /* Monitors raise an alert if there is no update for this long. */
         int64_t renew_ms;         /* when the health file must be written again */
         int64_t failing_since_ms; /* the start of the current transient faults; 0: there are none */
-        int64_t previous_run_ms;  /* when the previous run last wrote its status; 0: unknown */
         bool is_known;            /* The first round has ended. */
         bool is_grace_over;       /* The transient faults are critical. */
         uint64_t hash;            /* hash of the health status that was last written */
@@ -155,7 +153,6 @@ struct drop {
         int64_t latest_ms;
     } unanswered;
 
-    bool has_upgraded_attempts; /* see records/attempts.h */
     json_t *pending; /* by id: when to ask about a file in x400d's queue; see records/pending.c */
     json_t *awaited_reports; /* the time of each recent submission without a report, by its id */
     bool has_more;           /* The round has made progress, so the next one follows at once. */

@@ -22,6 +22,11 @@
 #define REPEATS   WORK "/repeats"   /* created on demand; see records/attempts.h */
 #define ACCEPTED  WORK "/accepted"  /* a marker file; see outgoing/outgoing.c */
 
+/* Files that more than one module reads. */
+#define HEALTH       ".health"
+#define IDENTITY     WORK "/identity"
+#define FETCH_CLAIMS WORK "/previously-fetched" /* see incoming/previously_fetched.h */
+
 /* These folders of a partner are created when they are first needed. */
 #define PREVIOUSLY_FETCHED "previously-fetched"
 #define SENT               "sent"

@@ -19,7 +19,6 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#define IDENTITY WORK "/identity"
 /* An empty file whose modification time says when the loss of the earlier records was detected. */
 #define RECORDS_LOST WORK "/records-lost"
 
@@ -198,11 +197,11 @@ static int load_identity(struct drop *d)
         return error;
     error = file_load_json(d->context, path, &identity);
     if (error == X4_ENOTFOUND) {
+        /* Needed beside 0.8: without the flag, it takes another client's mail for its own. */
         identity = json_pack("{s:s, s:b}", "id", new_id().text, "records-first-listing", true);
         error = file_save_json(d->context, path, identity);
     }
     d->folders_id = arena_str(&d->permanent, slice_str(x4_json_text_or(identity, "id", "")));
-    d->folders_record_first_listing = x4_json_flag(identity, "records-first-listing");
     json_decref(identity);
     restored_load(d);
     return error;
@@ -332,43 +331,6 @@ void folders_close(struct drop *d)
     x4_json_replace(&d->restore, NULL);
 }
 
-/* Release 0.8 kept notices in folders of their own, under names without NOTICE. */
-struct old_notices {
-    const char *partner, *folder;
-};
-
-static int move_old_notice(struct drop *d, int folder, const char *name, void *ctx)
-{
-    const struct old_notices *old = ctx;
-    const bool is_json = name_ends_in(name, ".json");
-    const int stem = (int)(strlen(name) - (is_json ? strlen(".json") : 0));
-    struct stat about;
-
-    if (fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) || !S_ISREG(about.st_mode))
-        return X4_OK;
-    if (folder_make(d->context, path_of("%s/failed", old->partner), 0770) == X4_OK)
-        file_move_new(
-            d->context, path_of("%s/%s/%s", old->partner, old->folder, name),
-            path_of("%s/failed/%.*s%s", old->partner, stem, name, is_json ? JSON_NOTICE : NOTICE));
-    return X4_OK;
-}
-
-/* A file that cannot be moved does not prevent the start. outgoing_inspect() reports it. */
-static int move_old_notices(struct drop *d, int top, const char *partner, void *ctx)
-{
-    static const char *const folders[] = {"warnings", "bounces", NULL};
-
-    (void)top, (void)ctx;
-    for (const char *const *folder = folders; *folder; folder++) {
-        const struct path path = path_of("%s/%s", partner, *folder);
-        struct old_notices old = {partner, *folder};
-
-        if (file_exists(d->context, path) && folder_each(d, path, move_old_notice, &old) == X4_OK)
-            folder_remove_empty(d->context, path);
-    }
-    return X4_OK;
-}
-
 int folders_open(struct drop *d)
 {
     static const char *const state_folders[] = {WORK,      TAKEN,   DUE, FOLLOWED,
@@ -393,5 +355,5 @@ int folders_open(struct drop *d)
         error = load_identity(d);
     for (size_t i = 0; !error && i < d->partner_count; i++)
         error = folders_make_for(d, d->partners[i].name, d->partners[i].address_count > 0);
-    return error ? error : folder_each(d, path_of("."), move_old_notices, NULL);
+    return error;
 }

@@ -93,7 +93,7 @@ bool restored_needs_last_report(const struct drop *d)
 
 /* The predecessor is empty if x400d has no report from these folders. Any later run would have sent
  * a report, so folders that record the last report are complete. A report since the restore may be
- * our own, if release 0.7 has run the folders or the record could not be saved. */
+ * our own, if the record could not be saved. */
 void restored_keep_last_report(struct drop *d, const json_t *answer)
 {
     const struct failure earlier_failure = d->context->failure;
@@ -140,7 +140,7 @@ struct seen_limits restored_seen_limits(const struct drop *d, const json_t *answ
     const int64_t heard_ms = x4_json_int(predecessor, "heard-ms");
     const int64_t unreported_ms = x4_json_flag(predecessor, "stopped") ? 0 : UNREPORTED_WORK_MS;
 
-    if (!heard_ms) /* as with a provider, or an x400d of release 0.7 */
+    if (!heard_ms) /* as with a provider */
         return (struct seen_limits){d->restored_ms, x4_json_int(d->restore, "queued-ms")};
     if (is_loss_after_last_report(predecessor, loss))
         return limits_after_loss(d, predecessor, loss);

@@ -283,8 +283,7 @@ static int compose_text(struct context *context, const struct ipm_source *file,
     refusal = parse(context, octets, false, &m);
     if (refusal)
         return refuse(form, refusal);
-    /* A retry after an upgrade needs the same envelope, and release 0.4 wrote this default. For a
-     * text that needs conversion it wrote true, so the retry of such a file becomes uncertain. */
+    /* This must stay the same in all releases, because a retry needs the same envelope. */
     json_object_set_new(json_object_get(form->json, "envelope"), "conversion-with-loss-prohibited",
                         json_false());
     *form->parts =

@@ -16,7 +16,7 @@ enum {
 };
 
 /* These folders of a partner are created on demand, and any file in them needs a review. The first
- * two have only those notices of release 0.8 that folders_open() could not move. */
+ * two have only those notices of release 0.8 that the migration could not move. */
 static const char *const review_folders[] = {"warnings",    "bounces",      PREVIOUSLY_FETCHED,
                                              "restored-in", "restored-out", NULL};
 

@@ -23,8 +23,6 @@ static inline void set_flag(json_t *object, const char *name, bool value)
 int submission_write_status(struct drop *d, json_t *submission, struct path path, enum save how);
 /* The path of the file that maps an MTS identifier to the id of its submission. */
 struct path submission_index_path(const char *mts_id);
-/* The path of that file in releases before 0.7, which depends on how the domain is spelled. */
-struct path submission_old_index_path(const char *mts_id);
 /* Like submission_advance(), with the time at which the state was reached. */
 void submission_advance_at(json_t *submission, enum submission_state state, const char *reason,
                            int64_t ms);

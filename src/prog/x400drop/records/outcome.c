@@ -92,25 +92,6 @@ static int store_results(json_t *results, const json_t *report)
     return X4_OK;
 }
 
-/* Releases up to 0.7 recorded only the reported addresses of each row. */
-static void store_old_results(json_t *results, const json_t *row, int64_t number)
-{
-    const bool is_list = submission_state(row) == SUBMISSION_MEMBER_FAILED;
-
-    JSON_FOR_MEMBER(address, time, json_object_get(row, "delivered-to"))
-        json_array_append_new(results, json_pack("{s:s, s:I, s:b}", "address", address, "number",
-                                                 (json_int_t)number, "delivered", true));
-    JSON_FOR_MEMBER(address, text, json_object_get(row, "not-delivered-to")) {
-        json_t *result = json_pack("{s:s, s:I, s:b, s:O}", "address", address, "number",
-                                   (json_int_t)number, "member", is_list, "text", text);
-
-        for (size_t i = 0; i < FAILURE_DETAILS; i++)
-            json_object_set(result, failure_details[i].in_result,
-                            json_object_get(row, failure_details[i].in_record));
-        json_array_append_new(results, result);
-    }
-}
-
 /* ---- the evidence ---------------------------------------------------------------------------- */
 
 static bool shows_notification(const json_t *row)
@@ -120,7 +101,7 @@ static bool shows_notification(const json_t *row)
     return state == SUBMISSION_READ || state == SUBMISSION_NOT_READ;
 }
 
-/* The state "member-failed" hides a notification. Rows of release 0.7 have only their state. */
+/* The state alone is not enough, because "member-failed" hides a notification. */
 static bool has_notified(const json_t *row)
 {
     return json_object_get(row, "notified-by") || shows_notification(row);
@@ -194,19 +175,6 @@ static int collect_evidence(struct weighing *w, struct arena *arena)
     return X4_OK;
 }
 
-static json_t *old_results(json_t *submission)
-{
-    json_t *results = json_array();
-    int64_t number = 0;
-
-    store_old_results(results, submission, 1);
-    JSON_FOR_MEMBER(name, row, json_object_get(submission, "addressees")) {
-        if (x4_json_text(row, "address"))
-            store_old_results(results, row, ++number);
-    }
-    return results;
-}
-
 /* ---- the state ------------------------------------------------------------------------------- */
 
 static void note_time(json_t *row, enum submission_state state, int64_t ms)
@@ -230,7 +198,7 @@ static void show_result(struct weighing *w, const struct mts_reported_result *re
         row = w->rows[report->on_behalf];
     if (!row)
         row = w->rows[report->named] = submission_add_addressee(w->submission, report->address);
-    if (!ms) /* An older release has listed it. */
+    if (!ms) /* The result was derived from the row itself. */
         return;
     json_object_update_missing_new(row, json_pack("{s:{}}", key));
     json_object_set_new(json_object_get(row, key), report->address,
@@ -375,7 +343,7 @@ int submission_weigh(struct drop *d, json_t *submission, const json_t *report, c
     int error;
 
     if (!json_object_get(own, "results"))
-        json_object_set_new(own, "results", old_results(submission));
+        json_object_set_new(own, "results", json_array());
     w.results = json_object_get(own, "results");
     /* Even if the answer to the submission was lost, a report shows that it was accepted. */
     if (json_object_get(submission, "addressees") &&

@@ -82,22 +82,6 @@ static const json_t *find_original(struct drop *d, const json_t *attempts,
     return NULL;
 }
 
-/* The upgrade lists a large folder, so it is done only when it can make a difference. */
-static int load_upgraded(struct drop *d, const char *address, const json_t *digest,
-                         json_t **attempts)
-{
-    int error = attempts_load(d, address, digest, attempts);
-
-    if (!*attempts || x4_json_text(json_array_get(*attempts, 0), "id") || d->has_upgraded_attempts)
-        return error;
-    x4_json_replace(attempts, NULL);
-    error = attempts_upgrade(d);
-    if (error)
-        return error;
-    d->has_upgraded_attempts = true;
-    return attempts_load(d, address, digest, attempts);
-}
-
 struct repeats {
     size_t repeated; /* the number of interchanges */
     bool is_uncertain;
@@ -111,7 +95,7 @@ static int find_repeats(struct drop *d, const char *address, const struct file_s
         const char *reference = member(json_array_get(scan->interchanges, i), "reference");
         const json_t *original;
         json_t *attempts;
-        const int error = load_upgraded(d, address, digest, &attempts);
+        const int error = attempts_load(d, address, digest, &attempts);
 
         if (error)
             return error;

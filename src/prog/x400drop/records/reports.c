@@ -47,8 +47,6 @@ static int find_reported(struct drop *d, const json_t *report, json_t **out)
     json_t *link;
     int error = file_load_json(d->context, submission_index_path(mts_id), &link);
 
-    if (error == X4_ENOTFOUND)
-        error = file_load_json(d->context, submission_old_index_path(mts_id), &link);
     *out = NULL;
     if (!error || error == X4_ENOTFOUND)
         error = submission_load(

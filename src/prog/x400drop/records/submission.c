@@ -3,7 +3,6 @@
  * them. */
 #include "prog/x400drop/records/internal.h"
 
-#include "base/hash.h"
 #include "mts/message_summary.h"
 #include "prog/x400drop/core/interchanges.h"
 #include "prog/x400drop/mailbox/mailbox.h"
@@ -111,7 +110,7 @@ struct path submission_give_up_path(const json_t *submission)
     return path_of("%s/status/%s.give-up", member(submission, "partner"), member(submission, "id"));
 }
 
-/* A later file may have taken the name. Status files and older records have no version. */
+/* A later file may have taken the name. A status file has no version to compare. */
 static bool is_in_failed(struct drop *d, const json_t *submission)
 {
     const char *name = member(submission, "failed-file");
@@ -137,12 +136,6 @@ struct path submission_location(struct drop *d, const json_t *submission)
 struct path submission_index_path(const char *mts_id)
 {
     return path_of(SUBMITTED "/%016llx", (unsigned long long)mts_message_hash(slice_str(mts_id)));
-}
-
-struct path submission_old_index_path(const char *mts_id)
-{
-    return path_of(SUBMITTED "/%016llx",
-                   (unsigned long long)hash_caseless(HASH_START, slice_str(mts_id)));
 }
 
 enum submission_state submission_state(const json_t *submission)
@@ -345,12 +338,9 @@ static int place_file(struct drop *d, json_t *submission)
     return retire_file(d, submission);
 }
 
-/* Release 0.6 knows only the old path, and needs it for the reports that arrive after a downgrade.
- * The new path is written last, because it marks both as done. */
 static int index_by_mts_id(struct drop *d, const json_t *submission)
 {
     const struct path path = submission_index_path(member(submission, "mts-id"));
-    const struct path old_path = submission_old_index_path(member(submission, "mts-id"));
     struct stat about;
     json_t *link;
     int error;
@@ -358,9 +348,7 @@ static int index_by_mts_id(struct drop *d, const json_t *submission)
     if (!*member(submission, "mts-id") || file_stat(d->context, path, &about) == X4_OK)
         return X4_OK;
     link = json_pack("{s:s}", "id", member(submission, "id"));
-    error = file_save_json(d->context, old_path, link);
-    if (!error)
-        error = file_save_json(d->context, path, link);
+    error = file_save_json(d->context, path, link);
     json_decref(link);
     return error;
 }

@@ -5,6 +5,7 @@
 
 #include "prog/x400drop/core/fault.h"
 #include "prog/x400drop/mailbox/mailbox.h"
+#include "prog/x400drop/records/migration.h"
 #include "prog/x400drop/records/records.h"
 
 #include <errno.h>
@@ -114,9 +115,11 @@ int backup_check_state(struct drop *d, const char *directory)
     d->context->root = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (d->context->root < 0)
         return drop_fail(d, X4_EIO, "%s: %s", directory, strerror(errno));
-    error = check_json(d, path_of(WORK "/identity"));
+    error = check_json(d, path_of(IDENTITY));
     if (error == X4_ENOTFOUND && file_stat(d->context, path_of(DUE), &about) == X4_ENOTFOUND)
         return X4_OK; /* x400drop has never run here. */
+    if (!error)
+        error = migration_check_version(d);
     if (!error)
         error = folder_each(d, path_of(DUE), check_record, &(struct path){DUE});
     if (!error)

@@ -12,8 +12,6 @@
 #include <stdio.h>
 #include <sys/vfs.h>
 
-#define HEALTH ".health"
-
 enum { RENEW_MS = 20 * SECOND_MS };
 enum level { OK, WARNING, CRITICAL, UNKNOWN };
 
@@ -73,18 +71,7 @@ void health_resume(struct drop *d)
     file_load_json(d->context, path_of(HEALTH), &health);
     d->health.failing_since_ms = x4_json_int(health, "failing-since-ms");
     d->health.previous_faults = json_incref(json_object_get(health, "faults"));
-    d->health.previous_run_ms = x4_json_int(health, "time-ms");
-    if (json_object_get(health, "previous-run-ms"))
-        d->health.previous_run_ms = x4_json_int(health, "previous-run-ms");
     json_decref(health);
-}
-
-/* incoming/previously_fetched.c needs the time at which the previous release last ran. That time
- * must survive any number of starts that fail before the mailbox has been listed. */
-static void pass_on_previous_run(const struct drop *d, json_t *health)
-{
-    if (drop_has_provider(d) && !json_object_get(d->previously_fetched, "claimed"))
-        json_object_set_new(health, "previous-run-ms", json_integer(d->health.previous_run_ms));
 }
 
 /* ---- writing and showing --------------------------------------------------------------------- */
@@ -146,7 +133,6 @@ static void save_status(struct drop *d, enum level level, const char *text)
         json_object_set_new(health, "faults", faults_list(d, FOR_STATUS));
     else
         json_object_set(health, "faults", d->health.previous_faults);
-    pass_on_previous_run(d, health);
     /* If the write fails, remove the old status, so that it does not hide a full disk. */
     if (file_save_json(d->context, path_of(HEALTH), health))
         file_remove(d->context, path_of(HEALTH));

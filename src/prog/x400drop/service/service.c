@@ -11,6 +11,7 @@
 #include "prog/x400drop/mailbox/worker.h"
 #include "prog/x400drop/outgoing/outgoing.h"
 #include "prog/x400drop/records/history.h"
+#include "prog/x400drop/records/migration.h"
 #include "prog/x400drop/records/records.h"
 #include "prog/x400drop/service/backup.h"
 #include "prog/x400drop/service/tracing.h"
@@ -306,6 +307,8 @@ int service_run(struct drop *d)
     /* The kernel sends SIGIO if a file is opened while pick.c holds a lease on it. */
     signal(SIGIO, SIG_IGN);
     error = folders_open(d);
+    if (!error)
+        error = migration_check_version(d);
     if (error)
         return daemon_blame_configuration(error);
     history_open(d);
@@ -321,7 +324,9 @@ int service_run(struct drop *d)
     expiry_clock_start(d);
     daemon_notify_ready();
     start_health_reports(d);
-    error = run_rounds(d);
+    error = migration_run(d);
+    if (!error)
+        error = run_rounds(d);
     stop_workers(d);
     record_end_of_run(d);
     d->client->backend->disconnect(d->client); /* on_request_progress() needs the log. */
