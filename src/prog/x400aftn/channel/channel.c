@@ -94,7 +94,7 @@ int channel_open(const struct gateway *g, struct journal *journal, const struct 
     if (!c->link || c->wake < 0)
         return why_no_memory(why);
     list_init(&c->waiters);
-    if (channel_load_outage(c) || channel_migrate_in_flight(c))
+    if (channel_load_outage(c))
         return why_no_state(why);
     c->status.is_looped = journal_head(journal).outage.is_looped;
     channel_load_probation(c);

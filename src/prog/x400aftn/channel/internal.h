@@ -263,9 +263,6 @@ int channel_read_in_flight(struct channel *c, int64_t position, struct arena *ar
                            struct message_in_flight *out);
 /* Within a transaction: removes the first message in flight without counting it as sent. */
 void channel_drop_in_flight(struct channel *c, const struct message_in_flight *m);
-/* Converts the messages in flight that release 0.6.0 has saved. Call it before any thread starts.
- */
-int channel_migrate_in_flight(struct channel *c);
 /* Marks acknowledged messages as sent. If that fails, they stay in flight for the next call. */
 void channel_confirm_in_flight(struct channel *c);
 /* Repeats the messages that an earlier connection has left in flight. The caller must hold the turn
@@ -279,8 +276,6 @@ void channel_list_in_flight(struct channel *c);
 int channel_review_unproven(struct channel *c, struct why *why);
 /* Within a transaction: lists the unconfirmed message, which has just been sent, as unproven. */
 void channel_note_unproven(struct channel *c, const struct journal_head *head);
-/* Marks the entry as lost, so that it is sent again if the MTA offers its APDU again. */
-int channel_leave_to_mta(struct channel *c, int64_t serial, struct slice apdu, struct arena *arena);
 
 /* send.c */
 /* Makes the receiving thread close the circuit, and returns X4_ENET. */

@@ -58,7 +58,7 @@ int channel_load_outage(struct channel *c)
         o->reported_ms = unpack_number(&in, 0, INT64_MAX);
         o->complaint_ms = unpack_number(&in, 0, INT64_MAX);
         o->is_until_midnight = unpack_number(&in, 0, 1);
-        o->is_looped = cursor_left(&in) && unpack_number(&in, 0, 1); /* absent until 0.7.0 */
+        o->is_looped = unpack_number(&in, 0, 1);
         head->procedure.is_silent = o->is_silent && head->procedure.agreed.check_interval_ms;
         error = journal_end(c->journal, in.error);
     }

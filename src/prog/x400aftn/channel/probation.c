@@ -17,7 +17,7 @@ enum {
 };
 
 /* This table has one row during a probation, so that restarting the gateway does not end it. The
- * value is stability.doubt. Release 0.6.0 stored a word instead. */
+ * value is stability.doubt. */
 static const struct state_table probation_table = {"probation", STATE_FOREVER};
 
 static bool has_unconfirmed(struct channel *c)
@@ -181,10 +181,8 @@ void channel_load_probation(struct channel *c)
         doubt.after = unpack_number(&in, 0, last);
         doubt.last_listed = unpack_number(&in, 0, last);
         doubt.case_id = unpack_number(&in, 0, INT64_MAX);
-        if (cursor_left(&in)) { /* absent until 0.7.0 */
-            doubt.first_losses.after = unpack_number(&in, 0, last);
-            doubt.first_losses.last = unpack_number(&in, 0, last);
-        }
+        doubt.first_losses.after = unpack_number(&in, 0, last);
+        doubt.first_losses.last = unpack_number(&in, 0, last);
         c->probation.failures = PROBATION_FAILURES;
         record_beginning(c, in.error ? (struct probation_doubt){last, last} : doubt);
     }

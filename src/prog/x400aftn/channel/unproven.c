@@ -23,8 +23,9 @@ void channel_note_unproven(struct channel *c, const struct journal_head *head)
     journal_enqueue(c->journal, JOURNAL_UNPROVEN, queued);
 }
 
-/* A split text starts again with its first part, so a later part must not be repeated by itself. */
-int channel_leave_to_mta(struct channel *c, int64_t serial, struct slice apdu, struct arena *arena)
+/* Marks the entry as lost, so that it is sent again if the MTA offers its APDU again. A split text
+ * starts again with its first part, so a later part must not be repeated by itself. */
+static int leave_to_mta(struct channel *c, int64_t serial, struct slice apdu, struct arena *arena)
 {
     const struct journal_head *head = journal_begin(c->journal);
     const bool has_later_part =
@@ -55,7 +56,7 @@ static int release(struct channel *c, bool is_proven)
         error = journal_get_queued(c->journal, JOURNAL_UNPROVEN,
                                    head->queues[JOURNAL_UNPROVEN].first, &arena, &queued);
         if (!error)
-            error = channel_leave_to_mta(c, queued.serial, queued.octets, &arena);
+            error = leave_to_mta(c, queued.serial, queued.octets, &arena);
         journal_dequeue(c->journal, JOURNAL_UNPROVEN);
         arena_reset(&arena);
         c->awaits_distress_until = clock_ms() + RETRY_WAIT_MS;

@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Migrates a version 1 database (release 0.3.0), which stored packed records in the table "kept",
- * to the SQL tables. Each record is deleted in the transaction that writes its new row, so the
- * migration can resume after an interruption, and reuses the space that it frees. */
+/* Converts the databases of earlier releases, so that no other code has to know their formats. */
 #include "prog/x400aftn/journal/schema.h"
 
 #include "gateway/state/digest.h"
 #include "gateway/state/pack.h"
+#include "prog/x400aftn/journal/journal.h"
 
 #include <assert.h>
+
+/* ---- version 1 ------------------------------------------------------------------------------- */
+
+/* Release 0.3.0 stored packed records in the table "kept". Each record is deleted in the
+ * transaction that writes its new row, so the migration can resume after an interruption, and
+ * reuses the space that it frees. */
 
 enum { ROWS_PER_COMMIT = 500, FIELDS = 40, ROW_MEMORY = 64 * MIB };
 
@@ -186,4 +191,61 @@ int migrate_version_1(struct state *s, struct why *why)
     }
     arena_free(&arena);
     return error;
+}
+
+/* ---- version 2, as releases 0.6 and 0.7 wrote it --------------------------------------------- */
+
+/* These rows are recognised by their length, and converted in one transaction. The version is not
+ * raised: release 0.8 writes and reads the converted form, and must be able to take over the state
+ * of an active/passive pair during a rolling upgrade. */
+
+enum { NUMBER_OCTETS = 8 };
+
+/* Appends zeros to a record that has only `found` of its `needed` numbers. */
+static void pad_record(struct state *s, const char *kind, int64_t found, int64_t needed)
+{
+    state_run(s, SQL("UPDATE kept SET value = CAST(value || zeroblob(?) AS BLOB)"
+                     " WHERE kind = ? AND length(value) = ?",
+                     SQL_INT((needed - found) * NUMBER_OCTETS), SQL_VAR(kind),
+                     SQL_INT(found * NUMBER_OCTETS)));
+}
+
+/* During a probation, release 0.6 also listed messages as in flight that the MTA still keeps. Their
+ * rows have a digest, but no envelope. */
+#define KEPT_BY_MTA     " FROM queue WHERE destination = ?1 AND length(octets) = ?2"
+#define KEPT_BY_MTA_ARE SQL_INT(JOURNAL_IN_FLIGHT), SQL_INT(DIGEST_OCTETS)
+
+/* The MTA offers these messages again. A split text then starts with its first part, so a later
+ * part that is still unconfirmed must not be repeated by itself. */
+static void leave_to_mta(struct state *s, int64_t expires_ms)
+{
+    if (state_row(s, SQL("SELECT 1" KEPT_BY_MTA, KEPT_BY_MTA_ARE), NULL, NULL))
+        return;
+    state_run(s, SQL("UPDATE journal SET state = ?3, expires_ms = ?4 WHERE serial IN"
+                     " (SELECT serial" KEPT_BY_MTA " UNION SELECT unconfirmed FROM channel"
+                     " WHERE unconfirmed_apdu IN (SELECT octets" KEPT_BY_MTA "))",
+                     KEPT_BY_MTA_ARE, SQL_INT(JOURNAL_BROKEN), SQL_VAR(expires_ms)));
+    state_run(s, SQL("UPDATE channel SET unconfirmed = 0"
+                     " WHERE unconfirmed_apdu IN (SELECT octets" KEPT_BY_MTA ")",
+                     KEPT_BY_MTA_ARE));
+    state_run(s, SQL("UPDATE plans SET done = 0 WHERE apdu IN (SELECT octets" KEPT_BY_MTA ")",
+                     KEPT_BY_MTA_ARE));
+    state_run(s, SQL("DELETE" KEPT_BY_MTA, KEPT_BY_MTA_ARE));
+    /* The positions in a queue must be consecutive. The new ones are all unused so far. */
+    state_run(s, SQL("UPDATE queue SET position = moved.position FROM (SELECT rowid AS id,"
+                     " max(position) OVER () + row_number() OVER (ORDER BY position) AS position"
+                     " FROM queue WHERE destination = ?) AS moved WHERE queue.rowid = moved.id",
+                     SQL_INT(JOURNAL_IN_FLIGHT)));
+}
+
+int migrate_version_2(const struct gateway *g)
+{
+    const int64_t keep_ms = STATE_DAYS(conf_int(&g->node, "journal-retention"));
+
+    state_begin(g->state);
+    pad_record(g->state, "outage", 8, 9);
+    /* The word that release 0.6 stored here is replaced like any unreadable record. */
+    pad_record(g->state, "probation", 3, 5);
+    leave_to_mta(g->state, clock_wall_ms() + keep_ms);
+    return state_end(g->state, X4_OK);
 }

@@ -85,6 +85,8 @@ int schema_migrate(const struct gateway *g, int found, struct why *why)
         error = state_script(g->state, tables);
     if (!error)
         error = migrate_version_1(g->state, &cause);
+    if (!error)
+        error = migrate_version_2(g);
     if (error)
         return why_set(why, X4_EIO, "cannot migrate %s/state.db to version %d: %s",
                        conf_str(&g->node, "state"), SCHEMA_VERSION, cause.text);

@@ -223,14 +223,9 @@ static const struct action actions[] = {
     {NULL},
 };
 
-/* Held service messages are routine, so they may be abandoned together although they are alarms. */
-static bool needs_confirmation(const struct position_case *c)
-{
-    return c->is_alarm && (c->is_distress || strcmp(c->kind, "service-held") != 0);
-}
-
 size_t action_count_alike(const struct request *r, const struct position_case *c)
 {
+    const bool is_ordinary_alarm = c->is_alarm && !c->is_distress;
     struct alike_cases alike;
 
     if (!c->id)
@@ -240,7 +235,9 @@ size_t action_count_alike(const struct request *r, const struct position_case *c
         return 0;
     if (in_doubt_has_distress(r->g, c))
         return 0;
-    if (!c->is_distress && needs_confirmation(c) && !c->address)
+    /* Held service messages are routine, so they are the only alarms that are similar without an
+     * address. */
+    if (is_ordinary_alarm && !c->address && strcmp(c->kind, "service-held") != 0)
         return 0;
     return cases_find_alike(r->g, c, &alike) ? 0 : alike.total;
 }
