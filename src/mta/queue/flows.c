@@ -120,6 +120,7 @@ void mta_flow_failed(struct mta *mta, struct mta_flow *f, enum mta_stage stage, 
     }
     flow_failed(&f->flow, mta_wall(mta), why ? why : "");
     f->stage = stage;
+    *f->unlisted_caller = '\0';
     if (stage == MTA_STAGE_TRANSFER)
         f->failed_transfers++;
 }

@@ -51,6 +51,9 @@ struct mta_flow {
     enum mta_stage stage;      /* stage of the last failure */
     int64_t failed_transfers;  /* number of failures at MTA_STAGE_TRANSFER */
     char caller[IO_ADDR_TEXT]; /* the source address, without a port, of the last accepted bind */
+    /* The source address of the last failure, if the client had the right name and password, but
+     * remote-hosts did not list that address. Otherwise empty. */
+    char unlisted_caller[IO_ADDR_TEXT];
     /* Only for MTA_WAY_SOURCE: `caller` was the connector's only possible source address, so the
      * partner may know no other. */
     bool is_sole_source;

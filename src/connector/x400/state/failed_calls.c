@@ -22,16 +22,33 @@ static bool has_address(const struct x400_connector *c, const struct io_addr *ca
 
 /* A rejection is intentional, and not a fault, if the connector is disabled or the node is
  * stopping. */
-void x400_incoming_failed(struct x400_connector *c, enum mta_stage stage, const char *why)
+static bool is_rejection_intended(const struct x400_connector *c)
 {
     if (c->base.removed || !c->profile.enabled || c->profile.schedule == CONF_NEVER)
-        return;
-    if (c->x->all->draining || mta_node_state(c->x->mta) != MTA_NODE_READY)
+        return true;
+    return c->x->all->draining || mta_node_state(c->x->mta) != MTA_NODE_READY;
+}
+
+void x400_incoming_failed(struct x400_connector *c, enum mta_stage stage, const char *why)
+{
+    if (is_rejection_intended(c))
         return;
     mta_flow_failed(c->x->mta, incoming_flow(c), stage, why);
     c->base.queue->traffic.failures_in++;
     if (stage <= MTA_STAGE_BIND)
         c->base.queue->traffic.refused_calls++;
+}
+
+static void record_unlisted_caller(struct x400_connector *c, const struct io_addr *caller)
+{
+    char address[IO_ADDR_TEXT], text[FLOW_WHY_SIZE];
+
+    if (is_rejection_intended(c))
+        return;
+    io_addr_print(caller, false, address);
+    snprintf(text, sizeof(text), UNLISTED_CALLER "%s", address);
+    x400_incoming_failed(c, MTA_STAGE_BIND, text);
+    memcpy(incoming_flow(c)->unlisted_caller, address, sizeof(address));
 }
 
 static void record_rejection(struct x400_connector *c, const struct io_addr *caller,
@@ -77,10 +94,7 @@ void x400_bind_refused(struct x400_assoc *a, const struct p1_bind *bind, const c
         has_password =
             bind->password.len && x400_password_matches(p, bind->password, x400_wall(a->x));
         if (has_password && checks_address && !x400_host_matches(p, &a->peer)) {
-            char text[FLOW_WHY_SIZE];
-
-            unlisted_caller_format(&a->peer, text);
-            x400_incoming_failed(c, MTA_STAGE_BIND, text);
+            record_unlisted_caller(c, &a->peer);
             return;
         }
         if (has_password || has_address(c, &a->peer)) {

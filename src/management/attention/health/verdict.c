@@ -63,7 +63,7 @@ enum { RANK_DISTRESS = -2, RANK_HALTED = -1 };
 
 /* Ranks a finding for the headline; a lower rank is more serious. A halted node comes right after
  * distress, because it attempts nothing and its connectors therefore look healthy. The values must
- * not change, because they are compared with ranks from older releases in a cluster. */
+ * not change, because they are compared with ranks from the other nodes of a cluster. */
 static int rank_of(const struct finding *f)
 {
     const bool halts = f->severity == ALERT_CRITICAL && finding_is(f, "node-not-ready");

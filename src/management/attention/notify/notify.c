@@ -327,9 +327,8 @@ static bool is_immediate(const struct notify *n, const struct watched *w)
 }
 
 /* Returns true if an alert that is no longer found may still be open under another id. A distress
- * id changes when an alarm of the AFTN control position replaces the event, or after an upgrade
- * from release 0.3.0. That release did not store AFTN cases either, so only the gateway can confirm
- * that they are closed. */
+ * id changes when an alarm of the AFTN control position replaces the event. After a restart, the
+ * store may lack the gateway's cases, so only the gateway can confirm that they are closed. */
 static bool may_have_other_id(const struct notify *n, const struct watched *w)
 {
     const json_t *sent = json_object_get(w->sent, "matter");

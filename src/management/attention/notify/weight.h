@@ -35,14 +35,8 @@ static inline int severity_of(const json_t *record)
 }
 
 /* Returns the weight in a record. For a sent notification, this is the weight of the whole fault.
- * Older releases stored no weight, so it is then derived from the severity and the rule. */
+ */
 static inline int weight_of(const json_t *record)
 {
-    const json_t *problem = json_object_get(record, "matter");
-
-    if (json_object_get(record, "weight"))
-        return (int)x4_json_int(record, "weight");
-    return weigh(severity_of(record), x4_json_text_is(problem, "rule", "late-urgent") ||
-                                          x4_json_text_is(problem, "rule", "gateway-stopped") ||
-                                          x4_json_text_is(problem, "rule", "folders-stopped"));
+    return (int)x4_json_int(record, "weight");
 }

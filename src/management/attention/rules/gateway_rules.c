@@ -53,14 +53,9 @@ bool gateway_explains_queue(const struct subject *s)
     return is_faulty(s, gateway, "stopped") || is_faulty(s, gateway, "blocked");
 }
 
-/* Up to release 0.5, all faults of a gateway had the key that its other side has now. */
 const char *gateway_fault_key(const struct subject *s, const char *connector, const char *object)
 {
-    if (!connector)
-        return NULL;
-    if (strcmp(object, FAULT_OF_OTHER_SIDE) == 0)
-        return TEXT("gateway %s", connector);
-    return TEXT("gateway %s %s", object, connector);
+    return connector ? TEXT("gateway %s %s", object, connector) : NULL;
 }
 
 /* While a gateway is stopped, its other faults are shown under that alert. */

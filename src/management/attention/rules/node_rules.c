@@ -79,8 +79,7 @@ bool node_has_namesake(const struct subject *s, struct finding *f)
     return true;
 }
 
-/* A crash and the absence of the same host are one fault, and so cause one notification. The key is
- * the alert ID of node-gone, under which earlier releases have recorded their notifications. */
+/* A crash and the absence of the same host are one fault, and so cause one notification. */
 static void describe_failed_host(const struct subject *s, struct finding *f, const char *host)
 {
     f->part = TEXT("%s", host);

@@ -93,7 +93,7 @@ void shift_alerts_begin(struct shift *s, struct control *c)
 
 /* ---- events ---------------------------------------------------------------------------------- */
 
-/* Events of release 0.2 have no id, and those of release 0.4 have no severity. */
+/* Events may be kept for years, and the oldest lack the id or the severity. */
 static struct problem_id id_of(const struct shift *s, const json_t *fields)
 {
     return problem_current_id(

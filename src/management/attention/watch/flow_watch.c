@@ -5,6 +5,7 @@
 #include "management/attention/watch/watch.h"
 
 #include "base/units.h"
+#include "connector/common/unlisted_caller.h"
 #include "management/attention/policy.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
@@ -47,6 +48,18 @@ static void adopt_sole_source(const struct flow_watch *w, struct mta_flow *f, co
         f->is_sole_source = f->has_state_changed = true;
 }
 
+/* The notes of release 0.8 and earlier have the address only in the failure text. */
+static void adopt_unlisted_caller(struct mta_flow *f, const json_t *note)
+{
+    const char *address = x4_json_text(note, "unlisted-caller");
+
+    if (!address && slice_has_prefix(slice_str(f->flow.why), UNLISTED_CALLER))
+        address = f->flow.why + strlen(UNLISTED_CALLER);
+    if (address)
+        snprintf(f->unlisted_caller, sizeof(f->unlisted_caller), "%.*s",
+                 (int)sizeof(f->unlisted_caller) - 1, address);
+}
+
 static void adopt_notes(void *ctx, int result)
 {
     struct flow_watch *w = ctx;
@@ -71,6 +84,7 @@ static void adopt_notes(void *ctx, int result)
                                    .changed_ms = x4_json_int(note, "changed-ms"),
                                    .saved_ms = x4_json_int(note, "changed-ms")};
             snprintf(f->caller, sizeof(f->caller), "%s", x4_json_text_or(note, "caller", ""));
+            adopt_unlisted_caller(f, note);
             if (way == MTA_WAY_SOURCE)
                 adopt_sole_source(w, f, json_object_get(note, "sole-source"));
         } else if (x4_json_int(note, "changed-ms") < f->changed_ms) {
@@ -139,11 +153,11 @@ static void save_if_due(void *ctx, const char *dn, enum mta_way way, struct mta_
         return;
     }
     mta_note_put(w->txn, SLICE_LIT(TOPIC), whole_key, INT64_MAX,
-                 json_pack("{s:s, s:o, s:i, s:s, s:I, s:I, s:i, s:o*}", "object", dn, "flow",
+                 json_pack("{s:s, s:o, s:i, s:s, s:s, s:I, s:I, s:i, s:o*}", "object", dn, "flow",
                            flow_json(&f->flow), "stage", (int)f->stage, "caller", f->caller,
-                           "changed-ms", (json_int_t)f->changed_ms, "transfers",
-                           (json_int_t)f->failed_transfers, "lost", (int)f->probation.failures,
-                           "sole-source",
+                           "unlisted-caller", f->unlisted_caller, "changed-ms",
+                           (json_int_t)f->changed_ms, "transfers", (json_int_t)f->failed_transfers,
+                           "lost", (int)f->probation.failures, "sole-source",
                            way == MTA_WAY_SOURCE ? json_boolean(f->is_sole_source) : NULL));
     /* The queue may move before the other nodes would next read the notes. */
     if (way == MTA_WAY_SOURCE)

@@ -158,7 +158,7 @@ static void report_unapplied_run(const struct subject *s, struct finding f, cons
             "with x400ctl sync --force. First change: %s",
             name, withheld, plural(withheld), x4_json_text_or(run, "detail", "see its output"));
     }
-    /* The first source keeps the alert id that earlier releases have stored. */
+    /* Most sites have one source, so the alert ID names only the additional ones. */
     if (run != first_source(s->c))
         f.part = TEXT("%s", name);
     if (f.text)
