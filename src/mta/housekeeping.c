@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "mta/accept/accept.h"
 #include "mta/core/clock.h"
+#include "mta/dedup/dedup.h"
 #include "mta/loops/loop_cache.h"
 #include "mta/receipt/receipt.h"
 #include "mta/requeue/batch.h"
@@ -116,6 +117,7 @@ void mta_housekeeping(void *ctx)
 
     mta->housekeeping_at = 0;
     mta_clock_save_if_due(mta);
+    mta_former_keys_review(mta);
     if (mta->clock->has_gone_back)
         reschedule_after_jump_back(mta, now);
     complete_failed(mta);

@@ -6,6 +6,7 @@
 #include "mta/accept/partials.h"
 #include "mta/config/identifiers.h"
 #include "mta/core/clock.h"
+#include "mta/dedup/dedup.h"
 #include "mta/housekeeping.h"
 #include "mta/loops/loop_cache.h"
 #include "mta/mta.h"
@@ -237,6 +238,8 @@ int mta_load(struct mta *mta)
 
     if (!error)
         error = mta_restored_load(mta);
+    if (!error)
+        error = mta_former_keys_load(mta);
     if (!error)
         error = mta->cluster ? mta_cluster_start(mta) : load_all(mta);
     mta_damage_load(mta);

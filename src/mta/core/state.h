@@ -36,6 +36,12 @@ struct mta {
     json_t *former_names;          /* see identifiers.c */
     uint32_t route_changes;        /* counts changes that may give queued items another route */
 
+    /* dedup/migration.c */
+    struct {
+        int64_t unwritten_since_ms; /* 0: not known yet */
+        bool have_expired;
+    } former_keys;
+
     /* queue/ */
     struct mta_queues *queues;
     struct mta_queue *deferred;   /* waits for deferred delivery times */

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Computes the digests by which the store remembers what has happened to a recipient, such as a
  * delivery, so that it does not happen twice. These are the claims of claim.h. The file also looks
- * them up, in the formats of earlier releases too, and adds them to a decision. What goes into a
+ * them up, and adds them to a decision. What goes into a
  * digest is a stored format: a change would let duplicates pass after an upgrade. */
 #include "mta/dedup/claim.h"
 
 #include "mta/config/identifiers.h"
+#include "mta/dedup/claim_key.h"
 
 enum { NUMBER_OCTETS = 8 };
 
@@ -207,10 +208,17 @@ static void put_passage(struct mta_work *w, const struct mta_claim *claim, struc
         buf_append(out, mta_claim_lists(w), MTA_DIGEST);
 }
 
+void mta_claim_put_target(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
+{
+    put_number(out, claim->number);
+    put_address(w, claim->address, out);
+    put_passage(w, claim, out);
+}
+
 /* Some peers stamp the trace anew at each attempt, so the claims for what finally became of a
  * recipient leave out the submission time. The claims that find loops include it, because they
  * would otherwise mistake a repeated transfer for a loop. */
-static bool is_timeless(const struct mta_work *w, const struct mta_claim *claim)
+bool mta_claim_is_timeless(const struct mta_work *w, const struct mta_claim *claim)
 {
     return w->kind != STORE_REPORT && !claim->identity &&
            (claim->fact == MTA_FACT_DELIVERED || claim->fact == MTA_FACT_RETURNED ||
@@ -222,14 +230,12 @@ static void put_recipient(struct mta_work *w, const struct mta_claim *claim, str
 {
     if (claim->fact == MTA_FACT_REPORTED)
         put_subject(w, claim, out);
-    else if (is_timeless(w, claim))
+    else if (mta_claim_is_timeless(w, claim))
         buf_append(out, timeless_identity(w), MTA_DIGEST);
     else
         buf_append(out, claim->identity ? claim->identity : mta_claim_identity(w), MTA_DIGEST);
     put_number(out, claim->resend_count);
-    put_number(out, claim->number);
-    put_address(w, claim->address, out);
-    put_passage(w, claim, out);
+    mta_claim_put_target(w, claim, out);
 }
 
 static void put_party(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
@@ -253,13 +259,9 @@ static void put_party(struct mta_work *w, const struct mta_claim *claim, struct 
         put_redirections(w, claim->extensions, out);
 }
 
-struct key {
-    uint8_t digest[MTA_DIGEST];
-};
-
-static struct key key_of(struct mta_work *w, const struct mta_claim *claim)
+struct mta_claim_key mta_claim_key(struct mta_work *w, const struct mta_claim *claim)
 {
-    struct key key = {{0}};
+    struct mta_claim_key key = {{0}};
     struct buf text;
 
     buf_init(&text, LIMIT_ENVELOPE);
@@ -273,45 +275,6 @@ static struct key key_of(struct mta_work *w, const struct mta_claim *claim)
     return key;
 }
 
-/* ---- the keys of earlier releases, which are read but never written -------------------------- */
-
-/* Release 0.2.0 had the submission time in every key. */
-static bool has_timed_key(struct mta_work *w, struct mta_claim claim)
-{
-    if (!is_timeless(w, &claim))
-        return false;
-    claim.identity = mta_claim_identity(w);
-    return mta_work_finds(w, key_of(w, &claim).digest);
-}
-
-/* Release 0.1.0 knew an object by its identifier alone, and used the same claim however a recipient
- * had ended. It had no shared store, so we do not look for its keys in one. */
-static bool has_first_key(struct mta_work *w, const struct mta_claim *claim)
-{
-    const bool is_result = claim->fact == MTA_FACT_REPORTED && claim->result && !claim->reader;
-    uint8_t key[MTA_DIGEST] = {0};
-    struct buf text;
-
-    if (store_is_shared(w->mta->store) ||
-        !(is_result || (claim->fact == MTA_FACT_DELIVERED && w->kind != STORE_REPORT)))
-        return false;
-    buf_init(&text, LIMIT_ENVELOPE);
-    mts_identifier_print(is_result ? &claim->result->subject : &mta_work_envelope(w)->identifier,
-                         &text);
-    buf_u8(&text, (unsigned)claim->result_type);
-    put_number(&text, claim->number);
-    put_address(w, claim->address, &text);
-    put_passage(w, claim, &text);
-    mta_work_hash(w, &text, key);
-    buf_free(&text);
-    return mta_work_finds(w, key);
-}
-
-static bool has_former_key(struct mta_work *w, const struct mta_claim *claim)
-{
-    return has_timed_key(w, *claim) || has_first_key(w, claim);
-}
-
 /* ---- in the store, and in this decision ------------------------------------------------------ */
 
 /* A peer may name a recipient twice in one APDU, so the claims of this decision count too. */
@@ -322,17 +285,17 @@ static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])
 
 bool mta_claim_exists(struct mta_work *w, struct mta_claim claim)
 {
-    return is_known(w, key_of(w, &claim).digest) || has_former_key(w, &claim);
+    return is_known(w, mta_claim_key(w, &claim).digest) || mta_has_former_key(w, &claim);
 }
 
 bool mta_claim_is_stored(struct mta_work *w, struct mta_claim claim)
 {
-    return mta_work_finds(w, key_of(w, &claim).digest) || has_former_key(w, &claim);
+    return mta_work_finds(w, mta_claim_key(w, &claim).digest) || mta_has_former_key(w, &claim);
 }
 
 bool mta_claim_is_noted(struct mta_work *w, struct mta_claim claim)
 {
-    return mta_lookups_is_used(mta_work_lookups(w), key_of(w, &claim).digest);
+    return mta_lookups_is_used(mta_work_lookups(w), mta_claim_key(w, &claim).digest);
 }
 
 bool mta_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
@@ -351,18 +314,18 @@ static bool use_key(struct mta_work *w, const uint8_t key[MTA_DIGEST], enum mta_
 
 bool mta_claim_add(struct mta_work *w, struct mta_claim claim)
 {
-    const struct key key = key_of(w, &claim);
+    const struct mta_claim_key key = mta_claim_key(w, &claim);
 
-    return !has_former_key(w, &claim) && !is_known(w, key.digest) &&
+    return !mta_has_former_key(w, &claim) && !is_known(w, key.digest) &&
            use_key(w, key.digest, MTA_DIGEST_CLAIMED);
 }
 
 void mta_claim_insist(struct mta_work *w, struct mta_claim claim)
 {
-    use_key(w, key_of(w, &claim).digest, MTA_DIGEST_CLAIMED);
+    use_key(w, mta_claim_key(w, &claim).digest, MTA_DIGEST_CLAIMED);
 }
 
 bool mta_claim_note(struct mta_work *w, struct mta_claim claim)
 {
-    return use_key(w, key_of(w, &claim).digest, MTA_DIGEST_NOTED);
+    return use_key(w, mta_claim_key(w, &claim).digest, MTA_DIGEST_NOTED);
 }

@@ -42,7 +42,7 @@ enum mta_fact {
 };
 
 /* The kinds of result that an originator gets once each. The numbers are part of the stored
- * digests. Releases up to 0.7.0 claimed a handover as a delivery. */
+ * digests. */
 enum mta_result {
     MTA_RESULT_DELIVERY = MTS_REPORT_DELIVERY,
     MTA_RESULT_FAILURE = MTS_REPORT_NON_DELIVERY,

@@ -57,3 +57,9 @@ bool mta_dedup_has_arrived(struct mta_work *work);
 bool mta_dedup_filter_report(struct mta_work *work);
 /* Returns true if the recipient has a redirection history. */
 bool mta_is_redirected(const struct mta_work *work, uint32_t recipient);
+
+/* ---- keys of earlier formats (migration.c) --------------------------------------------------- */
+
+/* Unlike the functions above, these are called at the start and by housekeeping. */
+int mta_former_keys_load(struct mta *mta);
+void mta_former_keys_review(struct mta *mta);

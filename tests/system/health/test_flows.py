@@ -370,6 +370,23 @@ def test_other_ldap_sources_do_not_rename_an_alert(office):
     assert sync('corp', alarm=0) == sync('branch') == {'source:branch': False}
 
 
+@pytest.mark.parametrize('change', ["json_replace({}, '$.flow.why', 'reworded')",
+                                    """json_remove({}, '$."unlisted-caller"')"""], ids=['field', 'sentence'])
+def test_a_refused_address_is_still_offered_after_a_restart(office, change):
+    """The last release stored the address only in the sentence."""
+    mta, source = office.start().mta, fresh_address()
+    for _ in range(3):
+        call_in_vain(office, password=office.peer.place.password, source=source)
+    wait_for(lambda: rows(mta), 'the alert')
+    mta.stop()
+    with contextlib.closing(sqlite3.connect(mta.store / 'store.db')) as db, db:
+        changed = change.format('CAST(json AS TEXT)')
+        assert db.execute(f"UPDATE notes SET json = {changed} WHERE instr(json, 'did not list')").rowcount
+    mta.start()
+    [row] = wait_for(lambda: rows(mta), 'the alert')
+    assert row['offers'][0] == {'action': 'add-host', 'with': f'{source}/32'}
+
+
 def test_a_refused_address_is_one_row_from_its_fix_to_the_retry(office):
     mta, source, password = office.start().mta, fresh_address(), office.peer.place.password
     api = Api(mta)

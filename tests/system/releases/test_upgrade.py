@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Who used an earlier release goes on: its store, its backup and its dump open whole, and their mail
 arrives once. tests/upgrade/README.md describes the recordings."""
+import bisect
 import contextlib
 import json
+import os
+import shutil
 import types
 
 import pytest
@@ -11,7 +14,8 @@ from conformance.test_recovery import Resumer
 from harness import p1client, p7client as p7, random_filters
 from harness.api import Api
 from harness.ber import decode, integer, tlv
-from harness.mta import wait_for
+from harness.drop import FAULTY
+from harness.mta import CtlError, wait_for
 from harness.p1server import P1Server
 from harness.received import Received
 from harness.site import Place, site
@@ -19,7 +23,7 @@ from upgrade import peers, recording, store, users
 from upgrade.breaks import unintended
 from upgrade.compare import missing
 
-DUPLICATE, RESUMED = 20030, 20350  # event numbers
+DUPLICATE, RESUMED, KEPT_COPY_HELD = 20030, 20350, 20122  # event numbers
 QUEUED = ('item', 'mts-id', 'kind', 'priority', 'state', 'connector', 'content-length', 'from')
 FORMS = {'store.tar.xz': (), 'backup.tar.xz': (), 'database.dump.xz': pytest.mark.needs('postgresql')}
 
@@ -266,6 +270,31 @@ def test_guesses_about_peers_are_forgotten_and_a_discarded_message_is_held(upgra
         peers.wait_sent(mta, 'madrid')
         [again] = madrid.take()
     assert (again.identifier, again.content) == (discarded.identifier, discarded.content)
+
+
+def test_a_kept_copy_becomes_one_item_wherever_the_upgrade_is_killed(world):
+    """A bisection of the bytes that x400d may write moves the kills to both sides of the conversion."""
+    def is_held():
+        with contextlib.suppress(CtlError):
+            return was['peers']['kept'] in ids(mta.queue())
+
+    def is_converted_within(limit):
+        mta.kill()
+        shutil.rmtree(mta.store)
+        recording.unpack(archive, mta.directory)
+        mta.prefix = ['env', f'LD_PRELOAD={os.environ["LD_PRELOAD"]} {FAULTY}', f'KILL_AFTER_BYTES={limit}']
+        mta.spawn()
+        wait_for(lambda: not mta.running or is_held(), 'x400d is killed, or holds the copy')
+        mta.kill()
+        mta.prefix, conversions = usual_prefix, len(mta.events(KEPT_COPY_HELD))
+        assert peers.kept_item(mta.start(), was)['state'] == 'held'
+        assert ids(mta.restart().queue()) == sorted([*ids(was['queue']), was['peers']['kept']])
+        return len(mta.events(KEPT_COPY_HELD)) == conversions
+
+    archive = recording.HERE / '0.3.0/store.tar.xz'
+    with store.opened(world, archive) as (mta, was):
+        usual_prefix, limits = mta.prefix, range(0, 8 << 20, 8192)
+        assert 0 < bisect.bisect_left(limits, True, key=is_converted_within) < len(limits)
 
 
 @over()

@@ -45,6 +45,7 @@ def assert_one_result_after_any_kill(mta, drop):
         drop.run('--once')
         assert records(drop) == after, step
         if was_complete:
+            mta.start()
             return before, after
 
 

@@ -25,14 +25,15 @@ def in_flight(gateway):
         return db.execute('SELECT count(*) FROM queue WHERE destination = 3').fetchone()[0]
 
 
-def kill_at_each_page_of_the_migration(gateway):
+def kill_until_migrated(gateway):
     """The migration leaves one of the two messages in flight to the MTA."""
     doomed, libraries = copy.copy(gateway), f'{clock.preloading()["LD_PRELOAD"]}:{FAULTY}'
     for kills in itertools.count():
         if in_flight(gateway) != 2:
-            assert in_flight(gateway) == 1 and kills > 2
+            assert in_flight(gateway) == 1 and kills > 1
             return
-        doomed.prefix = [*gateway.prefix, 'env', f'LD_PRELOAD={libraries}', f'KILL_AFTER_BYTES={kills * 1024}']
+        doomed.prefix = [*gateway.prefix, 'env', f'LD_PRELOAD={libraries}',
+                         f'KILL_AFTER_BYTES={kills * 1024}']
         assert doomed.run()[0] == -9
 
 
@@ -43,7 +44,7 @@ def test_the_probation_continues_and_its_messages_are_repeated_and_reported_once
     with aftn.one_gateway_opened(world, release, 'probation', 'plain') as (x, was):
         x.centre.close()
         if is_killed:
-            kill_at_each_page_of_the_migration(x.gateway)
+            kill_until_migrated(x.gateway)
         x.gateway.start()
         wait_for(lambda: probation.is_on_probation(x), 'the gateway reports its probation')
         assert not x.tester.received

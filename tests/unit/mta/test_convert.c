@@ -170,6 +170,9 @@ static void an_item_of_release_0_2_is_held_only_if_it_needs_conversion(void **st
     submit(b, &to_bob, 1);
     leave_item_of_release_0_2(b, IA5_ONLY_RULES);
     assert_null(bench_open(b, TO_PARIS, &paris));
+    bench_crash(b); /* The old item is replaced in one commit, so exactly one of the two remains. */
+    assert_int_equal(mta_item_count(b->mta), 1);
+    assert_null(bench_open(b, TO_PARIS, &paris));
     bench_settle(b);
     assert_true(bench_has_event(b, 20125));
     bench_restart(b);

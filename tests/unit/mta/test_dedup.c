@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "base/units.h"
 #include "mta/accept/reception.h"
 #include "mta/dedup/claim.h"
 #include "mta/loops/hidden_loops.h"
@@ -516,13 +517,13 @@ static void results_from_before_an_upgrade(void **state)
     assert_int_equal(bench_only_result(bench_entry(b, BOX_ANN, 0))->number, 3);
 }
 
-/* The key is made as 0.1.0 made it. */
-static void a_result_that_the_first_release_has_told(void **state)
+/* Of two results, the first has been reported under a key that is made as 0.1.0 made it. Returns
+ * how many of them the originator gets. */
+static size_t results_despite_first_key(struct bench *b)
 {
     static const struct mts_outcome both[] = {{.recipient = 0, .delivered = true},
                                               {.recipient = 1, .delivered = true}};
     static const uint8_t number[8] = {1};
-    struct bench *b = *state;
     const struct mts_apdu *subject = submit_to_two(b);
     const struct or_name name = bench_name(b, LIST_ONE);
     struct store_txn *txn = store_begin(b->store);
@@ -541,7 +542,32 @@ static void a_result_that_the_first_release_has_told(void **state)
     buf_free(&text);
     bench_settle(b);
     assert_int_equal(bench_receive(b, TO_PARIS, report_with(b, subject, both, 2)), X4_OK);
+    return bench_entry(b, BOX_ANN, 0)->report.content.recipients.count;
+}
+
+static void a_result_that_the_first_release_has_told(void **state)
+{
+    struct bench *b = *state;
+
+    bench_advance(b, 2 * HOUR_MS);
+    bench_skip(b, 13 * DAY_MS);
+    bench_restart(b);
+    assert_int_equal(results_despite_first_key(b), 1);
     assert_int_equal(bench_only_result(bench_entry(b, BOX_ANN, 0))->number, 2);
+}
+
+static void former_keys_are_not_looked_up_after_duplicate_memory(void **state)
+{
+    struct bench *b = *state;
+
+    bench_advance(b, 2 * HOUR_MS);
+    for (int day = 0; day < 15; day++) {
+        bench_skip(b, DAY_MS);
+        bench_settle(b);
+        bench_restart(b);
+    }
+    bench_settle(b);
+    assert_int_equal(results_despite_first_key(b), 2);
 }
 
 /* A work whose memory is full fails, and the peer would send the message for ever. */
@@ -686,6 +712,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(more_at_once_than_may_wait, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(results_from_before_an_upgrade, bench_setup,
                                         bench_teardown),
+        cmocka_unit_test_setup_teardown(former_keys_are_not_looked_up_after_duplicate_memory,
+                                        bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_result_that_the_first_release_has_told, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(claims_keep_no_history, bench_setup, bench_teardown),

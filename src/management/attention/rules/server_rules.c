@@ -147,7 +147,7 @@ bool users_have_no_stack(const struct subject *s, struct finding *f)
     return f->count > 0;
 }
 
-/* Releases up to 0.4.0 enabled the archive only at sites with a gateway. The rule does not apply if
+/* A site can have address tables before its archive is enabled. The rule does not apply if
  * archive is explicitly false, because the operator was warned when setting it. */
 bool centre_has_no_archive(const struct subject *s, struct finding *f)
 {
