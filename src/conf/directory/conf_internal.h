@@ -28,7 +28,8 @@ struct key_list {
 struct entry {
     struct conf_object object;
     atomic_uint refs;
-    unsigned marks; /* 1 << its class, and those below */
+    unsigned marks;                 /* 1 << its class, and those below */
+    uint32_t hashes[SORTED_HASHES]; /* of its names; see index/names.c */
     json_t *json;
     json_t *fallback;           /* the reference that object.fallback borrows */
     struct key_list *addresses; /* that no two objects may have, in their order; NULL: none */
@@ -43,8 +44,7 @@ struct entry {
     char dn[];
 };
 
-#define CONF_MARK_PARTIES (1u << CONF_CLASS_COUNT) /* It names recipients or senders. */
-#define CONF_MARK_SERVED  (2u << CONF_CLASS_COUNT) /* A side program serves it. */
+#define CONF_MARK_SERVED (2u << CONF_CLASS_COUNT) /* A side program serves it. */
 
 enum conf_index_id { INDEX_GATEWAYS, INDEX_AFTN, INDEX_ADDRESSES, INDEX_REFERENCES, INDEXES };
 
@@ -80,6 +80,8 @@ void conf_entry_ref(void *entry);
 void conf_entry_unref(void *entry);
 /* A snapshot without objects, which is to follow from. NULL: out of memory. */
 struct directory *conf_directory_after(const struct directory *from);
+/* The position in `objects` of the first object whose DN does not sort before this one. */
+struct sorted_at conf_position_of(const struct directory *directory, const char *dn);
 /* The set of INDEX_ADDRESSES or INDEX_REFERENCES. */
 const struct sorted *conf_keys(const struct directory *directory, enum conf_index_id id);
 

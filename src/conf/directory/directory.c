@@ -80,10 +80,15 @@ static unsigned marks_of(const void *entry)
     return ((const struct entry *)entry)->marks;
 }
 
+static const uint32_t *hashes_of(const void *entry)
+{
+    return ((const struct entry *)entry)->hashes;
+}
+
 struct directory *conf_directory_after(const struct directory *from)
 {
     static const struct sorted_kind entries = {compare_entries, conf_entry_ref, conf_entry_unref,
-                                               marks_of};
+                                               marks_of, hashes_of};
     struct directory *directory = malloc(sizeof(*directory));
 
     if (directory)
@@ -186,16 +191,36 @@ const struct conf_object *directory_next(const struct directory *directory, enum
     return directory_next_of(directory, id == CONF_CLASS_COUNT ? ~0u : 1u << id, after);
 }
 
-const struct conf_object *directory_seek(const struct directory *directory, const char *dn,
-                                         bool beyond)
+struct sorted_at conf_position_of(const struct directory *directory, const char *dn)
+{
+    struct sorted_at at;
+
+    sorted_find(&directory->objects, dn, compare_dn, &at);
+    return at;
+}
+
+static struct sorted_at seek(const struct directory *directory, const char *dn, bool beyond)
 {
     char key[CONF_DN_MAX + 2];
-    struct sorted_at at;
 
     /* A control character sorts after '/', and before all that a name may contain. */
     snprintf(key, sizeof(key), "%.*s%s", CONF_DN_MAX, dn, beyond ? "\1" : "");
-    sorted_find(&directory->objects, key, compare_dn, &at);
-    return sorted_get(&directory->objects, at);
+    return conf_position_of(directory, key);
+}
+
+const struct conf_object *directory_seek(const struct directory *directory, const char *dn,
+                                         bool beyond)
+{
+    return sorted_get(&directory->objects, seek(directory, dn, beyond));
+}
+
+size_t directory_count(const struct directory *directory, enum conf_class_id id, const char *parent,
+                       const struct conf_object *first)
+{
+    const unsigned all_classes = (1u << CONF_CLASS_COUNT) - 1;
+
+    return sorted_count(&directory->objects, seek(directory, first->dn, false),
+                        seek(directory, parent, true), 1u << id, all_classes);
 }
 
 const struct conf_object *directory_next_within(const struct directory *directory,

@@ -50,7 +50,9 @@ const struct conf_object *directory_next(const struct directory *directory, enum
 const struct conf_object *directory_next_of(const struct directory *directory, unsigned classes,
                                             const struct conf_object *after);
 enum { CONF_RECIPIENT_CLASSES = 1u << CONF_MAILBOX | 1u << CONF_LIST | 1u << CONF_CONTACT };
-#define CONF_MARK_ACCESS (4u << CONF_CLASS_COUNT) /* like a class: mailboxes that admit users */
+/* These are used like classes: objects that restrict senders, and mailboxes that admit users. */
+#define CONF_MARK_SENDERS (1u << CONF_CLASS_COUNT)
+#define CONF_MARK_ACCESS  (4u << CONF_CLASS_COUNT)
 /* The same within a site or another object, for a class that has one container there. */
 const struct conf_object *directory_next_within(const struct directory *directory,
                                                 const struct conf_object *parent,
@@ -60,6 +62,9 @@ const struct conf_object *directory_next_within(const struct directory *director
  * that is below it. NULL: none. */
 const struct conf_object *directory_seek(const struct directory *directory, const char *dn,
                                          bool beyond);
+/* The number of objects of a class below the parent DN, not counting those before `first`. */
+size_t directory_count(const struct directory *directory, enum conf_class_id id, const char *parent,
+                       const struct conf_object *first);
 /* The object that a DN attribute names; NULL when it is absent. */
 const struct conf_object *directory_follow(const struct directory *directory,
                                            const struct conf_object *object, const char *name);

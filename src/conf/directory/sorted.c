@@ -11,6 +11,26 @@
 
 enum { PAGE_FILLED = SORTED_PAGE * 3 / 4 }; /* leaves room for later additions */
 
+/* A hash sets four bits in one word of its page's filter. With this many words, a search for a hash
+ * reads the items of about one page in 300 in vain. An index would avoid that, but sorting it would
+ * slow down the start. */
+enum { FILTER_WORDS = 128, WORD_BITS = 64 };
+
+static uint64_t filter_bits(uint32_t hash)
+{
+    const uint64_t one = 1;
+
+    hash /= FILTER_WORDS;
+    return one << hash % WORD_BITS | one << (hash >> 6) % WORD_BITS |
+           one << (hash >> 12) % WORD_BITS | one << (hash >> 18) % WORD_BITS;
+}
+
+static void add_to_filter(struct sorted_page *page, const uint32_t *hashes)
+{
+    for (size_t i = 0; i < SORTED_HASHES; i++)
+        page->filter[hashes[i] % FILTER_WORDS] |= filter_bits(hashes[i]);
+}
+
 /* ---- making ---------------------------------------------------------------------------------- */
 
 /* A set that is being made. */
@@ -41,7 +61,8 @@ static void add_page(struct set_builder *m, struct sorted_page *page)
 static void make_page(struct set_builder *m, void **items, size_t count)
 {
     const struct sorted_kind *kind = m->out->kind;
-    struct sorted_page *page = m->error ? NULL : calloc(1, sizeof(*page));
+    const size_t filter_size = kind->hashes ? FILTER_WORDS * sizeof(uint64_t) : 0;
+    struct sorted_page *page = m->error ? NULL : calloc(1, sizeof(*page) + filter_size);
 
     if (!page) {
         m->error = X4_ENOMEM;
@@ -54,6 +75,8 @@ static void make_page(struct set_builder *m, void **items, size_t count)
         page->item[i] = items[i];
         kind->take(items[i]);
         page->marks |= kind->mark ? kind->mark(items[i]) : 0;
+        if (kind->hashes)
+            add_to_filter(page, kind->hashes(items[i]));
     }
     add_page(m, page);
 }
@@ -173,6 +196,14 @@ int sorted_change(const struct sorted *from, struct buf *changes, struct sorted 
     return m.error;
 }
 
+void sorted_rehash(struct sorted *set, const void *item)
+{
+    struct sorted_page *page = set->page[page_of(set, 0, item)];
+
+    assert(page->refs == 1);
+    add_to_filter(page, set->kind->hashes(item));
+}
+
 void sorted_free(struct sorted *set)
 {
     for (size_t i = 0; i < set->page_count; i++)
@@ -244,6 +275,63 @@ void *sorted_skip(const struct sorted *set, struct sorted_at *at, unsigned marks
                 return page->item[at->index];
     }
     return NULL;
+}
+
+static bool may_have_hash(const struct sorted_page *page, const uint32_t *wanted, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        const uint64_t bits = filter_bits(wanted[i]);
+
+        if ((page->filter[wanted[i] % FILTER_WORDS] & bits) == bits)
+            return true;
+    }
+    return false;
+}
+
+static bool has_hash(const uint32_t *hashes, const uint32_t *wanted, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        for (size_t n = 0; n < SORTED_HASHES; n++) {
+            if (hashes[n] == wanted[i])
+                return true;
+        }
+    }
+    return false;
+}
+
+void *sorted_skip_to_hash(const struct sorted *set, struct sorted_at *at, const uint32_t *wanted,
+                          size_t count)
+{
+    for (; at->page < set->page_count; *at = (struct sorted_at){.page = at->page + 1}) {
+        const struct sorted_page *page = set->page[at->page];
+
+        if (!may_have_hash(page, wanted, count))
+            continue;
+        for (; at->index < page->count; at->index++)
+            if (has_hash(set->kind->hashes(page->item[at->index]), wanted, count))
+                return page->item[at->index];
+    }
+    return NULL;
+}
+
+size_t sorted_count(const struct sorted *set, struct sorted_at at, struct sorted_at end,
+                    unsigned mark, unsigned alternatives)
+{
+    size_t count = 0;
+
+    for (; at.page <= end.page && at.page < set->page_count;
+         at = (struct sorted_at){.page = at.page + 1}) {
+        const struct sorted_page *page = set->page[at.page];
+        const size_t stop = at.page == end.page ? end.index : page->count;
+
+        if ((page->marks & alternatives) == mark && at.index < stop) {
+            count += stop - at.index;
+            continue;
+        }
+        for (; (page->marks & mark) && at.index < stop; at.index++)
+            count += (set->kind->mark(page->item[at.index]) & mark) != 0;
+    }
+    return count;
 }
 
 void sorted_step(const struct sorted *set, struct sorted_at *at)

@@ -2,20 +2,22 @@
 /* Immutable sorted sets, stored in pages. A modified copy of a set shares the unchanged pages with
  * the original. The time to create the copy, or to compare the two, therefore depends on the number
  * of changes rather than the number of items. Items can carry marks (flag bits) for filtered
- * iteration. */
+ * iteration, and hashes by which they can be found in another way than by their order. */
 #pragma once
 
 #include "base/buf.h"
 
 #include <stdatomic.h>
 
-enum { SORTED_PAGE = 128 };
+enum { SORTED_PAGE = 128, SORTED_HASHES = 4 };
 
 struct sorted_kind {
     int (*compare)(const void *a, const void *b); /* orders the items, which must be unique */
     void (*take)(void *item);                     /* adds a page's reference to the item */
     void (*drop)(void *item);                     /* releases a page's reference to the item */
     unsigned (*mark)(const void *item);           /* returns the item's marks; may be NULL */
+    /* Returns the item's SORTED_HASHES hashes, with 0 for unused ones. May be NULL. */
+    const uint32_t *(*hashes)(const void *item);
 };
 
 struct sorted_page {
@@ -23,6 +25,7 @@ struct sorted_page {
     unsigned count;
     unsigned marks; /* bitwise OR of the marks of all items in the page */
     void *item[SORTED_PAGE];
+    uint64_t filter[]; /* a Bloom filter of the items' hashes, if the set has hashes */
 };
 
 struct sorted {
@@ -63,6 +66,15 @@ void sorted_step(const struct sorted *set, struct sorted_at *at);
 /* Advances to the first item at or after *at that has one of the marks. Returns that item, or
  * NULL. */
 void *sorted_skip(const struct sorted *set, struct sorted_at *at, unsigned marks);
+/* Like sorted_skip(), for an item that has one of `count` hashes. */
+void *sorted_skip_to_hash(const struct sorted *set, struct sorted_at *at, const uint32_t *wanted,
+                          size_t count);
+/* Takes note of hashes that an item has gained. Its page must not be shared with another set. */
+void sorted_rehash(struct sorted *set, const void *item);
+/* Returns the number of items from a position up to `end` that have the mark. Each item must have
+ * exactly one of the `alternatives`, which include that mark. */
+size_t sorted_count(const struct sorted *set, struct sorted_at at, struct sorted_at end,
+                    unsigned mark, unsigned alternatives);
 /* Calls each(), in order, for every difference between two sets: an item that is in only one set
  * (with NULL for the other), or two items that compare equal but are different objects. If `marks`
  * is not 0, only items with one of those marks are considered. */

@@ -2,6 +2,7 @@
 /* Checks the recipients that get mail on behalf of others: lists that lose most members,
  * and unreachable members and forwarding recipients. The delivery diff (delivery_diff.h) only
  * notices these if an address gets no mail at all. */
+#include "conf/directory/index/dependents.h"
 #include "conf/schema/normal_form.h"
 #include "management/impact/route_diff.h"
 #include "mta/config/lists.h"
@@ -193,17 +194,28 @@ static void check_if_lost(struct impact *h, const struct impact_value *value)
     impact_add_cause(h, IMPACT_LEADS_NOWHERE, holder);
 }
 
+static void check_for_lost_addresses(void *impact, const struct conf_object *o)
+{
+    for (size_t i = 0; i < PARTY_ATTRIBUTES; i++)
+        impact_each_new_value(impact, NULL, o, party_attributes[i], check_if_lost);
+}
+
 /* Finds references to addresses that the change removes. A recipient that is referenced by name
- * cannot be removed, but references by address have no such protection. This scans the whole
- * directory, but only if the change removes addresses. */
+ * cannot be removed, but references by address have no such protection. */
 void impact_check_lost_addresses(struct impact *h)
 {
-    const struct conf_object *o = NULL;
+    struct conf_dependents dependents;
 
     if (json_object_size(h->lost_addresses) == 0)
         return;
-    while ((o = directory_next(h->after->directory, CONF_CLASS_COUNT, o))) {
-        for (size_t i = 0; i < PARTY_ATTRIBUTES; i++)
-            impact_each_new_value(h, NULL, o, party_attributes[i], check_if_lost);
+    conf_dependents_init(&dependents, h->after->directory);
+    JSON_FOR_MEMBER(key, dn, h->lost_addresses) {
+        const struct conf_object *holder = directory_find_address(h->before->directory, key);
+
+        if (holder)
+            conf_dependents_add(&dependents, holder);
     }
+    dependents.classes |= 1u << CONF_GATEWAY; /* Its or-address is not in the index. */
+    if (conf_dependents_visit(&dependents, check_for_lost_addresses, h) != X4_OK)
+        h->is_out_of_memory = true;
 }

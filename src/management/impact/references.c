@@ -156,7 +156,7 @@ static void check_restrictions(struct check *c)
 {
     const struct conf_object *o = NULL;
 
-    while ((o = directory_next(c->is.settings->directory, CONF_CLASS_COUNT, o))) {
+    while ((o = directory_next_of(c->is.settings->directory, CONF_MARK_SENDERS, o))) {
         c->tests++;
         check_restriction(c, o, "accept-from");
         check_restriction(c, o, "reject-from");

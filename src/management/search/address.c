@@ -11,6 +11,7 @@
 #include "base/scan.h"
 #include "conf/directory/index/aftn.h"
 #include "conf/directory/index/gateway.h"
+#include "conf/directory/index/names.h"
 #include "conf/directory/index/parties.h"
 #include "conf/directory/index/short_address.h"
 #include "conf/directory/index/typed_address.h"
@@ -255,17 +256,17 @@ static bool is_called(const struct conf_object *recipient, const struct filter_v
            filter_value_is(name, slice_str(conf_str(recipient, "display-name")));
 }
 
-static void add_recipients(struct search *s, struct address_pattern **list, enum conf_class_id id,
+static void add_recipients(struct search *s, struct address_pattern **list,
                            const struct filter_value *name)
 {
     const char *address;
 
-    for (const struct conf_object *o = NULL; (o = directory_next(s->directory, id, o));) {
-        if (!is_called(o, name))
+    for (const struct conf_object *o = NULL; (o = conf_next_called(s->directory, name->text, o));) {
+        if (!conf_is_recipient(o) || !is_called(o, name))
             continue;
         for (size_t i = 0; (address = conf_item(o, "addresses", i)); i++)
             add_attributes(s, list, slice_str(address), true);
-        if (id == CONF_CONTACT)
+        if (o->class_->id == CONF_CONTACT)
             add_attributes(s, list, slice_str(conf_recipient_address(o)), true);
     }
 }
@@ -290,9 +291,7 @@ static const struct address_pattern *patterns_of(const struct candidate *a,
         add_internet(s, list, conf_bare_internet_address(value->text));
     if (amhs_is_aftn_address(value->text))
         add_letters(s, list, value->text);
-    add_recipients(s, list, CONF_MAILBOX, value);
-    add_recipients(s, list, CONF_LIST, value);
-    add_recipients(s, list, CONF_CONTACT, value);
+    add_recipients(s, list, value);
     return *list;
 }
 

@@ -1,5 +1,5 @@
 foreach name : ['document', 'directory', 'schema', 'week', 'sorted', 'changes', 'sheet', 'naming',
-  'partner_sheet', 'attributes', 'upgrade']
+  'partner_sheet', 'attributes', 'upgrade', 'names']
   test('conf-' + name,
     executable('test_conf_' + name, 'test_' + name + '.c', 'check_errors.c',
       dependencies: [dep_lib_conf, dep_cmocka]),

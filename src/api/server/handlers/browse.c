@@ -7,6 +7,7 @@
 #include "api/server/handlers/handlers.h"
 #include "base/error.h"
 #include "base/json.h"
+#include "conf/directory/index/names.h"
 #include "conf/directory/search.h"
 
 #include <stdio.h>
@@ -84,16 +85,34 @@ static void next_child(struct walk *w, struct buf *out)
         w->at = directory_seek(w->directory, dn, true);
 }
 
+static bool is_match(const struct walk *w, const struct conf_object *object)
+{
+    if (w->class_ && !conf_class_is(object->class_, w->class_))
+        return false;
+    if (w->by_name && conf_name_fit(object->dn, w->name) == CONF_FIT_NONE)
+        return false;
+    return conf_object_has_words(object, w->search);
+}
+
 static void next_match(struct walk *w, struct buf *out)
 {
     const struct conf_object *object = advance(w);
 
-    if ((w->class_ && !conf_class_is(object->class_, w->class_)) ||
-        (w->by_name && conf_name_fit(object->dn, w->name) == CONF_FIT_NONE))
-        return;
     w->effort += strlen(w->search) / 2;
-    if (conf_object_has_words(object, w->search))
+    if (is_match(w, object))
         found(w, object->dn, object, out);
+    if (w->by_name)
+        w->at = conf_next_called(w->directory, slice_str(w->name), object);
+    else if (w->class_)
+        w->at = directory_next(w->directory, w->class_->id, object);
+}
+
+/* Once the page is full, the remaining objects of a class can be counted without reading them. */
+static bool can_count_rest(const struct walk *w)
+{
+    if (!w->more || w->by_name || *w->search)
+        return false;
+    return w->class_ && w->class_ == conf_class(w->class_->id);
 }
 
 static bool walk_on(void *ctx, struct buf *out)
@@ -105,6 +124,10 @@ static bool walk_on(void *ctx, struct buf *out)
     for (w->effort = 0; w->at && conf_dn_is_below(w->at->dn, w->parent); w->effort++) {
         if (w->effort >= EFFORT_AT_ONCE)
             return true;
+        if (can_count_rest(w)) {
+            w->total += (int64_t)directory_count(w->directory, w->class_->id, w->parent, w->at);
+            break;
+        }
         if (w->class_ || w->by_name || *w->search)
             next_match(w, out);
         else

@@ -298,41 +298,44 @@ static void check_change(void *ctx, void *before, void *after)
     const struct conf_object *o = after ? after : before;
 
     c->changed |= 1u << o->class_->id;
-    if (after)
+    if (after) {
         check_object(c, o);
-    else
+    } else {
         c->removed |= 1u << o->class_->id;
+        conf_dependents_add(&c->dependents, o);
+    }
 }
 
 /* Classes whose objects must all be checked, because they may depend on those that have changed. */
 static unsigned dependent_classes(const struct conf_check *c)
 {
-    unsigned classes = c->removed & CONF_RECIPIENT_CLASSES ? CONF_MARK_PARTIES : 0;
+    unsigned classes = 0;
 
     for (const struct conf_class *class_ = NULL; (class_ = conf_next_class(class_)) != NULL;) {
         if ((c->changed & rules[class_->id].reads) || (c->removed & 1u << parent_of(class_->id)))
             classes |= 1u << class_->id;
-        for (size_t i = 0; i < class_->count; i++) {
-            const struct conf_attribute *a = &class_->attributes[i];
-
-            if (a->type == CONF_DN && (c->removed & 1u << a->refers))
-                classes |= 1u << class_->id;
-        }
     }
     return classes;
+}
+
+static void check_if_unchanged(void *ctx, const struct conf_object *o)
+{
+    const struct conf_check *c = ctx;
+
+    if (directory_find(c->directory, o->dn) == o) /* The others have just been checked. */
+        check_object(c, o);
 }
 
 void conf_check_changes(const struct directory *before, const struct directory *after,
                         struct conf_errors *errors)
 {
     struct conf_check c = {before, after, errors};
-    unsigned classes;
 
+    conf_dependents_init(&c.dependents, before);
     sorted_compare(&before->objects, &after->objects, 0, check_change, &c);
     if (c.changed & 1u << CONF_ACCOUNT)
         conf_check_administrators(&c);
-    classes = dependent_classes(&c);
-    for (const struct conf_object *o = NULL; (o = directory_next_of(after, classes, o));)
-        if (directory_find(before, o->dn) == o) /* The others have just been checked. */
-            check_object(&c, o);
+    c.dependents.classes |= dependent_classes(&c);
+    if (conf_dependents_visit(&c.dependents, check_if_unchanged, &c) != X4_OK)
+        conf_error_add(&(struct conf_spot){errors}, "out of memory");
 }

@@ -4,7 +4,7 @@
  * first. */
 #pragma once
 
-#include "conf/directory/directory.h"
+#include "conf/directory/index/dependents.h"
 
 /* Checks the objects that differ between two snapshots, and those that the changes affect. */
 void conf_check_changes(const struct directory *before, const struct directory *after,
@@ -20,8 +20,9 @@ bool conf_stack_is_on_loopback(const struct conf_object *stack);
 struct conf_check {
     const struct directory *before, *directory;
     struct conf_errors *errors;
-    unsigned changed; /* classes with added, removed or changed objects */
-    unsigned removed; /* classes with removed objects */
+    unsigned changed;                  /* classes with added, removed or changed objects */
+    unsigned removed;                  /* classes with removed objects */
+    struct conf_dependents dependents; /* in `before`, of the removed objects */
 };
 
 typedef void conf_rule_fn(const struct conf_check *c, const struct conf_object *o);

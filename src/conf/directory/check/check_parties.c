@@ -6,7 +6,7 @@
 #include "conf/directory/index/index.h"
 #include "conf/directory/index/typed_address.h"
 
-/* Suggestions are limited, because each one requires a search of all recipients, and a file may
+/* Suggestions are limited, because each one compares the name with many others, and a file may
  * contain any number of wrong names. */
 enum { SUGGESTIONS_MAX = 3 };
 

@@ -166,6 +166,11 @@ static struct entry *link_target(struct builder *b, struct entry *entry, bool is
                                            .is_member = true};
         b->failed |= !entry->address || !entry->target.text;
     }
+    if (entry && !b->failed) {
+        conf_hash_personal_name(entry, entry->address, entry->target.text);
+        if (is_new)
+            sorted_rehash(&b->directory->objects, entry);
+    }
     json_decref(address);
     return entry;
 }

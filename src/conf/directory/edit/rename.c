@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "conf/directory/edit/naming.h"
 #include "conf/directory/edit/steps.h"
+#include "conf/directory/index/dependents.h"
 #include "conf/directory/rules/rules.h"
 #include "conf/schema/values.h"
 
@@ -58,8 +59,10 @@ static void rewrite_condition(struct renaming *r, const struct conf_object *rule
     buf_free(&condition);
 }
 
-static void rewrite_references(struct renaming *r, const struct conf_object *holder)
+static void rewrite_references(void *ctx, const struct conf_object *holder)
 {
+    struct renaming *r = ctx;
+
     if (holder->class_->id == CONF_RULE)
         rewrite_condition(r, holder);
     for (size_t i = 0; i < holder->class_->count; i++) {
@@ -73,6 +76,17 @@ static void rewrite_references(struct renaming *r, const struct conf_object *hol
             if (means_object(r, holder, a, item))
                 rewrite_item(r, holder, a, n, *item != '/');
     }
+}
+
+static void rewrite_dependents(struct renaming *r)
+{
+    struct conf_dependents dependents;
+
+    conf_dependents_init(&dependents, r->from);
+    conf_dependents_add(&dependents, r->object);
+    dependents.classes |= 1u << CONF_RULE;
+    if (conf_dependents_visit(&dependents, rewrite_references, r) != X4_OK)
+        r->failed = true;
 }
 
 /* ---- the rename ------------------------------------------------------------------------------ */
@@ -135,7 +149,6 @@ int directory_rename(const struct directory *from, struct directory_renaming wan
                      struct directory **out, struct conf_errors *errors)
 {
     const struct conf_object *object = directory_find_as_written(from, wanted.dn);
-    const struct conf_object *o = NULL;
     const struct conf_spot spot = {errors, NULL, wanted.dn, NULL};
     const bool keeps_name =
         object && wanted.addresses && strcmp(wanted.name, conf_dn_leaf(object->dn)) == 0;
@@ -148,10 +161,10 @@ int directory_rename(const struct directory *from, struct directory_renaming wan
     else if (wanted.addresses)
         r.failed |=
             json_object_set(conf_draft_of(r.objects, object), "addresses", wanted.addresses) != 0;
-    while (to && (o = directory_next(from, CONF_CLASS_COUNT, o)))
-        rewrite_references(&r, o);
-    if (to)
+    if (to) {
+        rewrite_dependents(&r);
         put_renamed(&r);
+    }
     error = conf_draft_apply(from, r.failed ? NULL : r.objects, out, errors);
     if (!error && to) {
         error = conf_note_rename(from, *out, object, to);

@@ -12,8 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { UNIT_END = 1 }; /* ends the attributes of the unit, and sorts before all text */
-
 /* Does the attribute name the domain, organization or unit, and not the person? */
 static bool is_of_unit(const char *attribute)
 {
@@ -47,7 +45,7 @@ void conf_address_key(char *text)
     size_t len = unit_len(text);
 
     if (len > 0)
-        text[len - 1] = UNIT_END;
+        text[len - 1] = CONF_UNIT_END;
 }
 
 void conf_plain_key(const char *text, char *key, size_t size)
@@ -55,7 +53,7 @@ void conf_plain_key(const char *text, char *key, size_t size)
     char *end;
 
     snprintf(key, size, "%s", text);
-    end = strchr(key, UNIT_END);
+    end = strchr(key, CONF_UNIT_END);
     if (end)
         *end = ';';
 }
@@ -66,11 +64,11 @@ struct wanted {
     size_t unit_len;
 };
 
-/* Compares the key with the first len octets of text, which has UNIT_END after the unit. */
+/* Compares the key with the first len octets of text, which has CONF_UNIT_END after the unit. */
 static int compare_octets(const struct wanted *w, const char *text, size_t len)
 {
     for (size_t i = 0; i < len; i++) {
-        int have = i + 1 == w->unit_len ? UNIT_END : (unsigned char)w->text[i];
+        int have = i + 1 == w->unit_len ? CONF_UNIT_END : (unsigned char)w->text[i];
 
         if (have != (unsigned char)text[i])
             return have - (unsigned char)text[i];
@@ -118,7 +116,7 @@ const struct conf_object *directory_find_address(const struct directory *directo
 struct slice directory_unit_of(const struct conf_object *recipient, size_t n)
 {
     const char *key = conf_entry_of(recipient)->addresses->keys[n].text;
-    const char *end = strchr(key, UNIT_END);
+    const char *end = strchr(key, CONF_UNIT_END);
 
     return slice_make(key, end ? (size_t)(end - key) : 0);
 }
@@ -185,12 +183,12 @@ void directory_diff_addresses(const struct directory *before, const struct direc
                    visit_address, &(struct address_visitor){each, ctx});
 }
 
-/* Returns the prefix of an address's index key, up to and including UNIT_END. For an address
+/* Returns the prefix of an address's index key, up to and including CONF_UNIT_END. For an address
  * without a unit, returns the whole key including the terminating NUL. */
 static struct wanted unit_in_index(struct directory_address address)
 {
     const char *text = conf_entry_of(address.holder)->addresses->keys[address.index].text;
-    const char *end = strchr(text, UNIT_END);
+    const char *end = strchr(text, CONF_UNIT_END);
 
     return (struct wanted){text, (end ? (size_t)(end - text) : strlen(text)) + 1};
 }

@@ -40,6 +40,8 @@ static bool add_item(struct entry *entry, struct key_list *index, const json_t *
         key = conf_oraddr_key(text);
     if (key && index == entry->addresses)
         conf_address_key(key);
+    if (key && index == entry->addresses && n == 0 && entry->object.class_->id != CONF_CONTACT)
+        conf_hash_personal_name(entry, text, key);
     index->keys[index->count++] = (struct index_key){key, entry, a, a->type == CONF_RECIPIENTS};
     return key != NULL;
 }
@@ -53,6 +55,8 @@ static bool add_index(struct entry *entry, const struct conf_attribute *a, const
     if (!index)
         return false;
     assert(!(a->flags & CONF_UNIQUE) || !entry->addresses);
+    if (a->type == CONF_SENDERS)
+        entry->marks |= CONF_MARK_SENDERS;
     index->attribute = a;
     index->next = *first;
     *first = index;
@@ -101,7 +105,7 @@ struct entry *conf_entry_new(const struct conf_object *like, json_t *json)
         {entry->dn, class_, json, NULL, like->fallback, like->revision}, .refs = 1, .json = json};
     memcpy(entry->dn, like->dn, size);
     entry->object.fallback = entry->fallback = conf_dependent_defaults(&entry->object);
-    if (!entry->fallback) {
+    if (!entry->fallback || !conf_hash_names(entry)) {
         conf_entry_unref(entry);
         return NULL;
     }
@@ -116,9 +120,7 @@ struct entry *conf_entry_new(const struct conf_object *like, json_t *json)
         }
     }
     index_target(entry);
-    entry->marks = 1u << class_->id;
-    if (entry->parties)
-        entry->marks |= CONF_MARK_PARTIES;
+    entry->marks |= 1u << class_->id;
     if (conf_served_by(&entry->object))
         entry->marks |= CONF_MARK_SERVED;
     if (class_->id == CONF_MAILBOX && conf_enum(&entry->object, "access") != CONF_ACCESS_NONE)

@@ -13,6 +13,11 @@
  * Takes ownership of `json`. Returns NULL if out of memory. */
 struct entry *conf_entry_new(const struct conf_object *like, json_t *json);
 
+/* Sets the hashes of an entry's name and display name. Returns false if out of memory. */
+bool conf_hash_names(struct entry *entry);
+/* Sets the hash of the personal name in a recipient's address, given as text and as a key. */
+void conf_hash_personal_name(struct entry *entry, const char *address, const char *key);
+
 /* Builds one index of a new snapshot. Configuration problems, such as duplicate addresses, are
  * added to `errors`. Returns X4_OK or X4_ENOMEM. */
 int conf_build_index(enum conf_index_id id, const struct directory *before, struct directory *after,
@@ -24,6 +29,8 @@ conf_index_fn conf_index_gateways, conf_index_aftn;
 void conf_clear_gateways(struct conf_index *index);
 void conf_clear_aftn(struct conf_index *index);
 
+/* In a key of INDEX_ADDRESSES, this ends the attributes of the unit. It sorts before all text. */
+enum { CONF_UNIT_END = 1 };
 /* Converts a key from or_address_key() in place to the format used in INDEX_ADDRESSES. */
 void conf_address_key(char *text);
 /* The inverse of conf_address_key(). */

@@ -9,13 +9,13 @@
 #include "base/words.h"
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/index.h"
+#include "conf/directory/index/names.h"
 #include "conf/directory/index/short_address.h"
 #include "conf/directory/search.h"
 #include "conf/schema/values.h"
-#include "oraddr/attr.h"
-#include "oraddr/readable.h"
 
 #include <ctype.h>
+#include <stdio.h>
 
 /* Both kinds of address may contain "@" and "=", but only an Internet address ends in a domain. */
 enum conf_typed_kind conf_typed_kind(const char *text)
@@ -126,8 +126,6 @@ int conf_map_aftn_address(const struct amhs_tables *tables, const char *text, st
 /* A name of an object always wins over a display name, which need not be unique. */
 enum { FIT_DISPLAY_NAME = 1, FIT_DN = FIT_DISPLAY_NAME + CONF_FIT_LEAF + 1 };
 
-enum { NEARNESS_TRIES = 20000 }; /* a suggestion is not worth holding up the event loop */
-
 struct name_search {
     const char *name;
     unsigned fit; /* of the best so far; 0: none fits */
@@ -168,23 +166,6 @@ static void note_fit(struct name_search *s, const struct conf_object *recipient)
     note_match(s, recipient, fit_of(recipient, s->name));
 }
 
-/* The directory holds addresses as they were typed, but or_text_person() needs the printed form. */
-static void put_listed_name(const char *address, struct buf *out)
-{
-    struct or_attributes attributes = {.count = 0};
-    struct arena arena;
-    struct buf printed;
-
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    buf_init(&printed, LIMIT_ORADDR_TEXT);
-    if (or_attributes_parse(slice_str(address), OR_PARSE_ADDRESS, &arena, &attributes, NULL) ==
-            X4_OK &&
-        or_attributes_print(&attributes, OR_TEXT_B, &printed) == X4_OK)
-        or_text_person(buf_view(&printed), out);
-    buf_free(&printed);
-    arena_free(&arena);
-}
-
 /* Listings show an O/R address as its given name and surname, such as "Bob Martin". A single word
  * never matches, because a surname alone is too likely to select the wrong person. */
 static void note_personal_name(struct name_search *s, const struct conf_object *recipient)
@@ -193,11 +174,10 @@ static void note_personal_name(struct name_search *s, const struct conf_object *
     const char *last_space = strrchr(s->name, ' ');
     struct buf person;
 
-    /* The substring test avoids parsing every address in the directory. */
     if (!address || !last_space || !last_space[1] || !strcasestr(address, last_space + 1))
         return;
     buf_init(&person, LIMIT_ORADDR_TEXT);
-    put_listed_name(address, &person);
+    conf_put_personal_name(address, &person);
     if (slice_eq_nocase(buf_view(&person), slice_str(s->name)))
         note_match(s, recipient, FIT_DISPLAY_NAME);
     buf_free(&person);
@@ -205,8 +185,9 @@ static void note_personal_name(struct name_search *s, const struct conf_object *
 
 /* A name is near if at most a third of its letters are wrong. Most names are ruled out by their
  * length or by both of their ends, and are not compared in full. */
-static void note_nearness(struct name_search *s, const struct conf_object *recipient)
+static void note_nearness(void *ctx, const struct conf_object *recipient)
 {
+    struct name_search *s = ctx;
     const struct slice typed = slice_str(s->name), name = slice_str(conf_dn_leaf(recipient->dn));
     const size_t most = (typed.len + 2) / 3;
     unsigned distance;
@@ -218,21 +199,18 @@ static void note_nearness(struct name_search *s, const struct conf_object *recip
         (ascii_lower(name.p[0]) != ascii_lower(typed.p[0]) &&
          ascii_lower(name.p[name.len - 1]) != ascii_lower(typed.p[typed.len - 1])))
         return;
-    if (s->count++ >= NEARNESS_TRIES)
-        return;
     distance = words_distance(typed, name);
-    if (distance <= most && WORDS_FAR - distance > s->fit) {
+    if (distance > most || distance >= WORDS_FAR || WORDS_FAR - distance < s->fit)
+        return;
+    if (WORDS_FAR - distance > s->fit || conf_dn_compare(recipient->dn, s->found[0]->dn) < 0) {
         s->fit = WORDS_FAR - distance;
         s->found[0] = recipient;
     }
 }
 
-static void note_given_name(struct name_search *s, const struct conf_object *recipient)
+static void note_given_name(void *search, const struct conf_object *recipient)
 {
-    const struct slice typed = slice_str(s->name), name = slice_str(conf_dn_leaf(recipient->dn));
-
-    if (name.len > typed.len && name.p[typed.len] == ' ' && slice_starts_with_nocase(name, typed))
-        note_match(s, recipient, FIT_DISPLAY_NAME);
+    note_match(search, recipient, FIT_DISPLAY_NAME);
 }
 
 static struct name_search search(const struct directory *directory, const char *name,
@@ -251,8 +229,10 @@ static struct name_search search(const struct directory *directory, const char *
     }
     if (s.count)
         return s;
-    while ((o = directory_next_of(directory, CONF_RECIPIENT_CLASSES, o)))
-        note(&s, o);
+    while ((o = conf_next_called(directory, slice_str(name), o))) {
+        if (conf_is_recipient(o))
+            note(&s, o);
+    }
     return s;
 }
 
@@ -279,11 +259,15 @@ static bool is_station(const struct directory *directory, const char *name,
 /* A given name alone is the weakest hint, and may fit several people. */
 static struct name_search find_suggestions(const struct directory *directory, const char *name)
 {
-    const struct conf_object *near = search(directory, name, note_nearness).found[0];
+    struct name_search s = {.name = name};
+    char given_name[CONF_DN_MAX + 2];
 
-    if (near)
-        return (struct name_search){.count = 1, .found = {near}};
-    return search(directory, name, note_given_name);
+    conf_each_similar(directory, name, note_nearness, &s);
+    if (s.found[0])
+        return (struct name_search){.count = 1, .found = {s.found[0]}};
+    snprintf(given_name, sizeof(given_name), "%.*s ", CONF_DN_MAX, name);
+    conf_each_with_prefix(directory, given_name, note_given_name, &s);
+    return s;
 }
 
 static void put_suggestions(const struct name_search *s, struct buf *why)

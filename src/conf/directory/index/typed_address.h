@@ -42,7 +42,7 @@ int conf_map_aftn_address(const struct amhs_tables *tables, const char *text, st
                           struct conf_meant *out, struct buf *why);
 
 /* Resolves any kind of input. A name may be a display name, or any object name that x400ctl
- * accepts. Names are compared with every recipient, so this is too slow for bulk imports. For an
+ * accepts. For an
  * Internet address, a gateway with a matching rule is preferred. Returns X4_OK, X4_ENOMEM, or
  * X4_ESYNTAX with the reason and a suggestion in `why`. */
 int conf_meant_address(const struct directory *directory, struct conf_typed typed,
@@ -56,6 +56,6 @@ int conf_meant_name(const struct directory *directory, struct conf_typed typed, 
                     struct or_name *out, struct buf *why);
 
 /* Finds a "did you mean" suggestion: the recipient with this name or display name, or else with the
- * most similar name, or NULL. Scans all recipients. */
+ * most similar name, or NULL. */
 const struct conf_object *conf_nearest_recipient(const struct directory *directory,
                                                  const char *name);
