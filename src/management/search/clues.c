@@ -168,11 +168,16 @@ static bool may_hide_words(struct slice text)
            has_escape(text, '{', '0', '9') || has_escape(text, '(', '0', '9');
 }
 
-bool clues_may_be_in(struct clue *list, struct slice text)
+bool clues_are_in(struct clue *list, struct slice text)
 {
     for (struct clue *clue = list; clue; clue = clue->next) {
         if (has_clue(text, clue))
             return true;
     }
-    return may_hide_words(text);
+    return false;
+}
+
+bool clues_may_be_in(struct clue *list, struct slice text)
+{
+    return clues_are_in(list, text) || may_hide_words(text);
 }

@@ -31,5 +31,7 @@ struct clue *clues_of_text(struct search *s, const struct filter_term *term);
  * function is in address.c. */
 struct clue *clues_of_address(struct search *s, const struct filter_term *term);
 
+/* Returns true if the text has one of the clues as it is spelled. */
+bool clues_are_in(struct clue *list, struct slice text);
 /* Returns false if the text certainly has none of the clues. */
 bool clues_may_be_in(struct clue *list, struct slice text);

@@ -4,11 +4,13 @@
  * the same message. */
 #include "management/search/heading.h"
 
+#include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/index/gateway.h"
 #include "internet/mixer/address/message_id.h"
 #include "ipm/open/excerpt.h"
+#include "management/search/clues.h"
 #include "mta/retain/stored_mail.h"
 #include "mta/retain/track.h"
 #include "oraddr/charset.h"
@@ -259,13 +261,54 @@ bool heading_id_matches(struct search *s, const struct filter_term *term, const 
     return false;
 }
 
+/* Returns the local part of an encoded identifier, if it has no user and its Message-ID is
+ * "LOCAL*@MHS". A local part that looks like a digest is left out. */
+static struct slice plain_local_part(struct slice identifier)
+{
+    struct ber_tlv whole, local;
+
+    if (ber_single(identifier, &whole) || ber_single(whole.value, &local) || local.constructed)
+        return SLICE_NONE;
+    if (local.value.len > MESSAGE_ID_LOCAL_MAX || slice_has_prefix(local.value, MESSAGE_ID_MADE) ||
+        message_id_is_hashed(local.value))
+        return SLICE_NONE;
+    for (size_t i = 0; i < local.value.len; i++) {
+        const uint8_t c = local.value.p[i];
+        const bool is_inner_dot = c == '.' && i > 0 && local.value.p[i - 1] != '.';
+
+        if (!ascii_is_alnum(c) && c != '-' && !is_inner_dot)
+            return SLICE_NONE;
+    }
+    return local.value;
+}
+
+/* Returns false if the identifier cannot match. This saves computing its Message-ID. */
+static bool may_match_plain_id(struct search *s, const struct filter_term *term, struct slice local)
+{
+    static const char ending[] = "*@MHS";
+    uint8_t id[MESSAGE_ID_LOCAL_MAX + sizeof(ending)];
+
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        const struct id_pattern *p = pattern_of(s, v);
+
+        if (!p || slice_eq(p->local, local))
+            return true;
+    }
+    memcpy(mempcpy(id, local.p, local.len), ending, sizeof(ending));
+    return clues_are_in(clues_of_text(s, term), slice_make(id, local.len + strlen(ending)));
+}
+
 bool heading_encoded_id_matches(struct search *s, const struct filter_term *term,
                                 struct slice identifier, struct arena *arena)
 {
     struct heading h = {.subject = NULL};
+    const struct slice local = plain_local_part(identifier);
     struct ipm_identifier id;
-    const int error = ber_decode(&ipm_type_identifier, identifier, arena, &id, NULL, NULL);
+    int error;
 
+    if (local.len && !may_match_plain_id(s, term, local))
+        return false;
+    error = ber_decode(&ipm_type_identifier, identifier, arena, &id, NULL, NULL);
     search_check(s, error == X4_ENOMEM ? error : X4_OK);
     if (error)
         return false;

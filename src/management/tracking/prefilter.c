@@ -12,6 +12,31 @@
 
 #define ORIGINATOR_LABEL "\"originator\":\""
 
+/* The default priority is not written in any record. */
+static bool can_rule_out(const struct filter_term *term)
+{
+    struct filter_term whole = *term;
+
+    whole.whole = true;
+    if (term->negated)
+        return false;
+    if (term->field == PRIORITY || term->field == FILTER_ANY_FIELD)
+        return !search_text_matches(&whole, "normal");
+    return true;
+}
+
+static const struct term_traits *traits_of(struct tracking_search *t,
+                                           const struct filter_term *term)
+{
+    struct term_traits *traits = &t->term_traits[term->values->index];
+
+    if (!traits->is_known)
+        *traits =
+            (struct term_traits){true, can_rule_out(term), search_text_matches(term, "pending"),
+                                 search_text_matches(term, "report-overdue")};
+    return traits;
+}
+
 /* Returns clues that are the actions which can lead to the term's outcomes. */
 static struct clue *clues_of_outcome(struct tracking_search *t, const struct filter_term *term)
 {
@@ -163,14 +188,16 @@ static bool may_have_pending_recipient(const struct store_arrival *arrival)
 static bool may_have_outcome(struct tracking_search *t, const struct filter_term *term,
                              const struct store_arrival *arrival)
 {
+    const struct term_traits *traits = traits_of(t, term);
     struct clue *clues = clues_of_outcome(t, term);
 
-    if (must_be_loaded(arrival) || clues_may_be_in(clues, arrival->record.action) ||
-        clues_may_be_in(clues, arrival->others))
+    /* These clues are our own keywords, which are never escaped. */
+    if (must_be_loaded(arrival) || clues_are_in(clues, arrival->record.action) ||
+        clues_are_in(clues, arrival->others))
         return true;
-    if (track_requests_report(&arrival->record) && search_text_matches(term, "report-overdue"))
+    if (traits->matches_overdue && track_requests_report(&arrival->record))
         return true;
-    return search_text_matches(term, "pending") && may_have_pending_recipient(arrival);
+    return traits->matches_pending && may_have_pending_recipient(arrival);
 }
 
 static bool may_have_subject(struct search *s, const struct filter_term *term,
@@ -212,26 +239,15 @@ static bool may_be_in_heading(struct tracking_search *t, const struct filter_ter
 static bool may_have_bare_word(struct tracking_search *t, const struct filter_term *term,
                                const struct store_arrival *arrival)
 {
-    if (filter_text(term, arrival->record.mts_id))
+    const struct slice id = arrival->record.mts_id;
+
+    if (clues_may_be_in(clues_of_text(&t->search, term), id) && filter_text(term, id))
         return true;
     if (may_have_recipient(t, term, arrival) ||
         may_be_in_refusal(&t->search, clues_of_address(&t->search, term), &arrival->record,
                           ORIGINATOR_LABEL))
         return true;
     return t->search.sees_contents && may_be_in_heading(t, term, &arrival->record);
-}
-
-/* The default priority is not written in any record. */
-static bool can_rule_out(const struct filter_term *term)
-{
-    struct filter_term whole = *term;
-
-    whole.whole = true;
-    if (term->negated)
-        return false;
-    if (term->field == PRIORITY || term->field == FILTER_ANY_FIELD)
-        return !search_text_matches(&whole, "normal");
-    return true;
 }
 
 static bool may_match(struct tracking_search *t, const struct filter_term *term,
@@ -260,7 +276,7 @@ bool prefilter_rules_out(struct tracking_search *t, const struct store_arrival *
     if (!track_is_arrival(&arrival->record)) /* A report that was made here has other members. */
         return false;
     for (const struct filter_term *term = t->search.filter->terms; term; term = term->next) {
-        if (can_rule_out(term) && !may_match(t, term, arrival))
+        if (traits_of(t, term)->can_rule_out && !may_match(t, term, arrival))
             return true;
     }
     return false;

@@ -45,7 +45,11 @@ struct tracking_search {
     bool is_at_report;          /* the records currently being listed belong to a report */
 
     struct clue *term_clues[FILTER_VALUES_MAX]; /* of terms for an outcome or a connector */
-    json_t *connector_histories;                /* for renamed_connectors.c */
+    struct term_traits {
+        bool is_known; /* prefilter.c has set the other members */
+        bool can_rule_out, matches_pending, matches_overdue;
+    } term_traits[FILTER_VALUES_MAX];
+    json_t *connector_histories; /* for renamed_connectors.c */
 
     /* The message being read, which may span several batches. */
     struct tracked_message message;

@@ -392,6 +392,21 @@ static void every_source_knows_identifiers(void **state)
     assert_everywhere("message-id:<2@host>", 0);
 }
 
+/* Tracking rules out plain identifiers without computing their Message-IDs. */
+static void a_word_is_found_in_any_message_id(void **state)
+{
+    (void)state;
+    send_everywhere("a", (struct ipm_id){.local = "Order-77.x"}, 0);
+    send_everywhere("b", (struct ipm_id){.local = "two words"}, 0);
+    send_everywhere("c", (struct ipm_id){.local = "two..dots"}, 0);
+    assert_everywhere("order-77", 1);
+    assert_everywhere("<Order-77.x*@MHS>", 1);
+    assert_everywhere("<Order-77.x*@abcdefgh23456777.MHS>", 1);
+    assert_everywhere("@mhs>", 1);
+    assert_everywhere("<" MESSAGE_ID_MADE, 2);
+    assert_everywhere("order-78", 0);
+}
+
 static void tracking_knows_the_subject_when_the_content_has_gone(void **state)
 {
     struct buf content;
@@ -645,6 +660,7 @@ int main(void)
         T(subjects_are_found_in_any_case),
         T(a_subject_that_was_cut_is_found_by_its_whole_text),
         T(every_source_knows_identifiers),
+        T(a_word_is_found_in_any_message_id),
         T(tracking_knows_the_subject_when_the_content_has_gone),
         T(what_is_readable_of_other_contents_is_found),
         T(contents_are_only_for_who_may_read_them),
