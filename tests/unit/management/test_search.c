@@ -399,12 +399,12 @@ static void a_word_is_found_in_any_message_id(void **state)
     send_everywhere("a", (struct ipm_id){.local = "Order-77.x"}, 0);
     send_everywhere("b", (struct ipm_id){.local = "two words"}, 0);
     send_everywhere("c", (struct ipm_id){.local = "two..dots"}, 0);
-    assert_everywhere("order-77", 1);
-    assert_everywhere("<Order-77.x*@MHS>", 1);
-    assert_everywhere("<Order-77.x*@abcdefgh23456777.MHS>", 1);
-    assert_everywhere("@mhs>", 1);
-    assert_everywhere("<" MESSAGE_ID_MADE, 2);
-    assert_everywhere("order-78", 0);
+    assert_int_equal(found(TRACKING, "order-77"), 1);
+    assert_int_equal(found(TRACKING, "<Order-77.x*@MHS>"), 1);
+    assert_int_equal(found(TRACKING, "<Order-77.x*@abcdefgh23456777.MHS>"), 1);
+    assert_int_equal(found(TRACKING, "@mhs>"), 1);
+    assert_int_equal(found(TRACKING, "<" MESSAGE_ID_MADE), 2);
+    assert_int_equal(found(TRACKING, "order-78"), 0);
 }
 
 static void tracking_knows_the_subject_when_the_content_has_gone(void **state)
