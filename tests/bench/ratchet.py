@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Counts the instructions of x400d and its libraries for four jobs, and compares them with an older build.
+"""Counts the instructions of x400d and its libraries for several jobs, and compares them with an older build.
 
 Both builds are counted in the same run, so the processor, the compiler and the libraries affect both alike.
 The load on the machine does not matter either. x400d's clocks are stopped (stopped_clock.c), and it gets its
@@ -10,6 +10,7 @@ import contextlib
 import json
 import os
 import pathlib
+import random
 import re
 import select
 import shutil
@@ -27,10 +28,14 @@ import x400
 from measure import KIB, MIB, wait_asleep
 
 STOPPED_CLOCK = pathlib.Path(__file__).with_name('stopped_clock.c')
-# To accept the cost of a change, raise the job's value and give the reason. Reset it after the next release.
-ALLOWED_GROWTH = {'relay-1KiB': 0.03, 'relay-1MiB': 0.03, 'import': 0.03, 'start': 0.03}
+# To accept the cost of a change, raise the job's value and give the reason. A negative value keeps a gain
+# over the last release. Reset all values to 0.03 after the next release.
+ALLOWED_GROWTH = {'relay-1KiB': 0.03, 'relay-1MiB': 0.03, 'import': 0.03, 'start': 0.03,
+                  'quota': -0.75, 'display-name': -0.55, 'leave': -0.55, 'tracking-search': -0.15,
+                  'eml': -0.2}
 RELAYED = {KIB: 150, MIB: 6}  # messages of each size
 QUEUED, MAILBOXES = 30000, 500
+PEOPLE, TRACKED, STORED, TEXT_LINES = 5000, 1000, 1000, 3000  # of the site that has been in use
 PORTION = 32 * KIB
 # Callgrind would count "rep movsb" once for each octet, and copies would then outweigh all else.
 TUNABLES = ':'.join(f'glibc.cpu.x86_rep_{name}_threshold={measure.GIB}' for name in ('movsb', 'stosb'))
@@ -134,6 +139,38 @@ def count_import(daemon: Counted) -> int:
     return daemon.count('import')
 
 
+def count_used_site(relay: x400.Relay, build: pathlib.Path) -> Iterator[tuple[str, int]]:
+    """Jobs whose cost could grow with the site. Each has run once before, to prepare its statements."""
+    import search  # The harness looks for the programs when it is imported.
+    from harness.mta import wait_for
+    mta, here = relay.mta, relay.mta.place
+    with relay:
+        search.fill(relay, TRACKED, random.Random(1))
+        relay.load(*relay.sending(STORED, to=here), '-c', 20)
+        people = ''.join(f',user{n},Pat,Clerk{n}\n' for n in range(PEOPLE))
+        mta.ctl('import', '-', text_input=f'class,login,given name,surname\n{people}'.encode())
+        for lines in 1, TEXT_LINES:
+            mta.send('bob', ['ann'], 'Order', 'Grüße aus Zürich\n' + 'The pallets leave on Friday.\n' * lines)
+        short, long = (entry['id'] for entry in mta.messages('ann'))
+        mta.ctl('set', here.server, 'default-size-quota=2G')
+        mta.stop()
+    jobs: dict[str, tuple[Callable[[str], object], str, str]] = {
+        'quota': (lambda to: relay.load(*relay.sending(1), '--recipient', here.user(to)), 'ann', 'bob'),
+        'display-name': (lambda to: mta.send('ann', [to]), 'Pat Clerk1', 'Pat Clerk2'),
+        'leave': (lambda who: mta.ctl('leave', who, '--keep-mail'), 'user3', 'user4'),
+        'tracking-search': (lambda term: search.search(relay, '/v1/track/search', term),
+                            'subject:urgently', 'Zimmer'),
+        'eml': (lambda entry: mta.look(f'/v1/mailboxes{here.mailbox("ann")}/{entry}/eml'), short, long)}
+    with contextlib.ExitStack() as stack:
+        daemon = Counted(relay, build, stack)
+        wait_for(mta.answers, 'x400d answers', x400.TIMEOUT, every=0.2)
+        for name, (job, first, counted) in jobs.items():
+            job(first)
+            daemon.count()
+            job(counted)
+            yield name, daemon.count(name)
+
+
 def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path) -> Iterator[tuple[str, int]]:
     """Only x400d comes from the build that is counted. x400ctl and x400load come from clients."""
     scratch.mkdir()
@@ -141,14 +178,15 @@ def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path)
         daemon = Counted(x400.Relay(clients, scratch / 'relay', 1), build, stack)
         yield from count_relaying(daemon)
         yield 'import', count_import(daemon)
-    relay = x400.Relay(clients, scratch / 'start', 1)
-    relay.daemon = build / start.DAEMON  # An older x400d may not be able to open a newer store.
+    relay, used = x400.Relay(clients, scratch / 'start', 1), x400.Relay(clients, scratch / 'used')
+    relay.daemon = used.daemon = build / start.DAEMON  # An older x400d may not be able to open a newer store.
     start.fill(relay, QUEUED)
     with contextlib.ExitStack() as stack:
         daemon = Counted(relay, build, stack)
         if not select.select([daemon.listener], [], [], x400.TIMEOUT)[0]:
             raise RuntimeError('x400d does not call the sink')
         yield 'start', daemon.count('start')
+    yield from count_used_site(used, build)
 
 
 def compiler(build: pathlib.Path) -> str:
@@ -164,7 +202,8 @@ def judge(new: dict[str, int], old: dict[str, int]) -> tuple[list[str], list[str
     growth = {name: new[name] / old[name] - 1 for name in ALLOWED_GROWTH}
     rows = [[name, f'{old[name]:,}', f'{new[name]:,}', f'{growth[name]:+.2%}'] for name in growth]
     lines = measure.table(['instructions', 'old', 'new', ''], rows)
-    missed = [f'{name} has grown by over {allowed:.0%}'
+    missed = [f'{name} has grown by over {allowed:.0%}' if allowed >= 0 else
+              f'{name} no longer needs {-allowed:.0%} less than in the last release'
               for name, allowed in ALLOWED_GROWTH.items() if growth[name] > allowed]
     if missed:
         lines.append('To see the profile of either build: callgrind_annotate BUILD/callgrind.NAME')

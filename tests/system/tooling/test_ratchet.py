@@ -8,19 +8,20 @@ import sys
 import pytest
 
 BENCH = pathlib.Path(__file__).resolve().parents[2] / 'bench'
-JOBS = 'relay-1KiB', 'relay-1MiB', 'import', 'start'
 
 
-def missed_bounds(new, old):
+def missed_bounds(allowed, factor):
     """In a process of its own, because the benchmarks' modules have names that tests use too."""
-    code = f'import json, ratchet; print(json.dumps(ratchet.judge({new}, {old})[0]))'
+    code = (f'import json, ratchet; ratchet.ALLOWED_GROWTH = dict(start={allowed});'
+            f'print(json.dumps(ratchet.judge(dict(start={1000 * factor}), dict(start=1000))[0]))')
     return json.loads(subprocess.check_output([sys.executable, '-Bc', code], cwd=BENCH))
 
 
-@pytest.mark.parametrize('factor, missed', [(0.5, []), (1.029, []), (1.031, ['start has grown by over 3%'])])
-def test_only_growth_beyond_three_per_cent_fails(factor, missed):
-    old = dict.fromkeys(JOBS, 1_000_000)
-    assert missed_bounds({**old, 'start': int(old['start'] * factor)}, old) == missed
+@pytest.mark.parametrize('allowed, factor, missed', [
+    (0.03, 0.5, []), (0.03, 1.029, []), (0.03, 1.031, ['start has grown by over 3%']),
+    (-0.8, 0.19, []), (-0.8, 0.21, ['start no longer needs 80% less than in the last release'])])
+def test_only_growth_or_the_loss_of_a_gain_fails(allowed, factor, missed):
+    assert missed_bounds(allowed, factor) == missed
 
 
 def configured_build(directory, compiler, level):
