@@ -10,6 +10,8 @@ import uuid
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
+from harness.gateway import DOMAIN
+
 from .operations import Batch, Scope, expect, operation
 from .sites import ALICE, API, BOB, CONSOLE, CTL, TEAM, Connection, Person, Site
 from .transfers import PAGE, delivering
@@ -30,8 +32,8 @@ def get(path: str, /, **query: object) -> tuple:
     return 'GET', f'{path}?{urllib.parse.urlencode(names)}'
 
 
-def ask_all_pages(connection: Connection, method: str, target: str) -> None:
-    page = connection.ask(method, target)
+def ask_all_pages(connection: Connection, method: str, target: str, body: dict | None = None) -> None:
+    page = connection.ask(method, target, body)
     while isinstance(page, dict) and page.get('next'):
         page = connection.ask(method, f'{target}&cursor={urllib.parse.quote(str(page["next"]))}')
 
@@ -84,6 +86,11 @@ def new_names(batch: Batch) -> list[str]:
     return [f'new{batch.site.draw.getrandbits(48):x}' for _ in range(batch.count)]
 
 
+def new_aliases(batch: Batch) -> list[str]:
+    batch.site.gateway.check_running()
+    return [f'{name}@{DOMAIN}' for name in new_names(batch)]
+
+
 def with_attachments(recipient: str, contents: list[bytes]) -> dict:
     attachments = [{'name': f'{n}.bin', 'content': base64.b64encode(content).decode()}
                    for n, content in enumerate(contents)]
@@ -100,6 +107,13 @@ def entries(batch: Batch) -> list[dict]:
     mailbox = f'/v1/mailboxes{site.here.mailbox(BOB)}'
     return [{'id': entry['id'], 'path': f'{mailbox}/{entry["id"]}', 'answer': answer}
             for entry, answer in zip(arrived(), answers)]
+
+
+def leavers(batch: Batch) -> list[Person]:
+    persons = people_to_change(batch)
+    for person in persons:
+        batch.site.ctl('leave', person.login, '--keep-mail')
+    return persons
 
 
 def items(batch: Batch) -> list[int]:
@@ -303,6 +317,17 @@ def rename(_: Site, person: Person) -> Request:
 @request('leave', people_to_change)
 def leave(_: Site, person: Person) -> Request:
     return Request(['leave', person.login, '--keep-mail'], ('POST', f'/api/v1/people{person.dn}/leave', {}))
+
+
+@request('erase', leavers, scope=Scope.SITE)
+def erase(_: Site, person: Person) -> Request:
+    return Request(['erase', person.login], ('POST', '/api/v1/people/erase', {'name': person.login}))
+
+
+@request('add an alias', new_aliases)
+def add_alias(_: Site, alias: str) -> Request:
+    body = {'class': 'alias', 'name': alias, 'attributes': {'or-address': BOB}}
+    return Request(['add', 'alias', alias, BOB], ('POST', '/api/v1/objects', body))
 
 
 @request('revert a change', revisions)

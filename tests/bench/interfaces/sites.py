@@ -224,8 +224,12 @@ class Site(contextlib.ExitStack):
 
     @functools.cached_property
     def gateway(self) -> gateway.Gateway:
-        place = site.Place('gate')
-        self.apply(gateway.gateway_objects(self.here, place))
+        """There is an alias for every ten people."""
+        place, dn = site.Place('gate'), gateway.gateway_dn(self.here)
+        aliases = {f'{dn}/cn=Aliases/cn=a{n}': {'internet-address': f'a{n}@{gateway.DOMAIN}',
+                                                'or-address': self.office.sink.user(f'a{n}')}
+                   for n in range(self.scale.people // 10)}
+        self.apply(gateway.gateway_objects(self.here, place) | aliases)
         daemon = gateway.Gateway(place, self.directory / 'gate', self.mta, {'smtp': str(self.mail_server)})
         daemon.configure({'log': [{'to': str(daemon.events_file), 'level': 'info'}]})
         self.callback(daemon.kill)
