@@ -73,8 +73,8 @@ static struct slice after_string(struct slice text)
     return slice_from(text, at + 1);
 }
 
-/* A record with a clue takes longer, which shows in the cursor. So the excerpt and the content
- * identifier are skipped for a user who may not read them. */
+/* The excerpt is skipped, because it is in base 64. A record with a clue takes longer, which shows
+ * in the cursor, so the content identifier is also skipped for a user who may not read it. */
 static bool may_be_in_arrival(const struct tracking_search *t, struct clue *clues,
                               struct slice detail)
 {
@@ -82,11 +82,11 @@ static bool may_be_in_arrival(const struct tracking_search *t, struct clue *clue
     const uint8_t *found;
     size_t at;
 
-    if (t->rights & API_CONTENTS)
-        return clues_may_be_in(clues, detail);
-    if (slice_has_prefix(detail, MTA_EXCERPT_OPENING))
-        detail = after_string(slice_from(detail, strlen(MTA_EXCERPT_OPENING)));
-    found = slice_find(detail, label);
+    if (slice_has_prefix(detail, MTA_EXCERPT_OPENING)) {
+        detail = slice_from(detail, strlen(MTA_EXCERPT_OPENING));
+        (void)slice_take_until(&detail, '"');
+    }
+    found = t->rights & API_CONTENTS ? NULL : slice_find(detail, label);
     if (!found)
         return clues_may_be_in(clues, detail);
     at = (size_t)(found - detail.p);
