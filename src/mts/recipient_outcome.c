@@ -31,8 +31,10 @@ struct index {
 struct indirect_evidence {
     const struct mts_reported_result *report; /* NULL if there is none */
     bool is_list, has_failure, has_success;
-    bool has_second_copy; /* A list or a redirection has also led to its address. */
-    bool was_forwarded;   /* A delivery report names it as the intended recipient. */
+    bool has_several_addresses;
+    bool may_have_members; /* One of the reports has no redirection history. */
+    bool has_second_copy;  /* A list or a redirection has also led to its address. */
+    bool was_forwarded;    /* A delivery report names it as the intended recipient. */
 };
 
 struct solver {
@@ -356,6 +358,10 @@ static void add_indirect_evidence(struct solver *s, const struct mts_reported_re
         return;
     evidence = &s->indirect[report->on_behalf];
     if (evidence->report && evidence->report->named != report->named)
+        evidence->has_several_addresses = true;
+    if (!report->has_redirection_history)
+        evidence->may_have_members = true;
+    if (evidence->has_several_addresses && evidence->may_have_members)
         evidence->is_list = true;
     if (!evidence->report || report->result > evidence->report->result)
         evidence->report = report;
@@ -382,6 +388,8 @@ static bool may_have_other_copy(const struct mts_recipient_outcome *r,
 
 static void conclude(struct mts_recipient_outcome *r, const struct indirect_evidence *evidence)
 {
+    const bool has_reached_deputy = evidence->was_forwarded && !evidence->is_list;
+
     if (evidence->report) {
         const enum mts_result indirect =
             evidence->is_list ? MTS_RESULT_EXPANDED : evidence->report->result;
@@ -394,7 +402,8 @@ static void conclude(struct mts_recipient_outcome *r, const struct indirect_evid
             r->is_indirect = true;
         }
     }
-    r->has_failed_member = evidence->has_failure && !mts_result_is_failure(r->result);
+    r->has_failed_member =
+        evidence->has_failure && !has_reached_deputy && !mts_result_is_failure(r->result);
     r->is_resend_safe =
         r->result == MTS_RESULT_FAILED && !r->is_indirect && !may_have_other_copy(r, evidence);
 }

@@ -9,7 +9,8 @@
  * - Without direct evidence, or after a mere handover, reports for one other address decide, as
  *   for an alias.
  * - If the recipient is known to be a list, or reports came for several other addresses, it has
- *   been expanded, and a failure is the failure of a member.
+ *   been expanded, and a failure is the failure of a member. Reports that all have a redirection
+ *   history are instead about copies for one recipient, at different steps of its forwarding.
  * - Indirect evidence of an arrival replaces an abandoned transfer. It replaces a definite failure
  *   only if a delivery report names the recipient as the intended one.
  *
@@ -54,6 +55,8 @@ struct mts_reported_result {
     int64_t number;       /* 0 if unknown */
     bool is_about_member;
     const char *list; /* the first list in the expansion history, or NULL if it is not known */
+    /* This proves a redirection. Some MTAs also name a list as the intended recipient. */
+    bool has_redirection_history;
 
     /* Set by mts_compute_outcomes(). Both are indexes of recipients. */
     size_t named;     /* the recipient that has the report's address */

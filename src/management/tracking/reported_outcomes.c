@@ -16,6 +16,7 @@ static struct mts_reported_result read_report(const json_t *detail)
         .number = x4_json_int(detail, "recipient"),
         .is_about_member = x4_json_flag(detail, "list-member"),
         .list = x4_json_text(detail, "via-list"),
+        .has_redirection_history = x4_json_flag(detail, "redirected"),
     };
 
     if (!x4_json_flag(detail, "delivered"))

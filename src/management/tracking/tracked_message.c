@@ -247,13 +247,16 @@ static void add_forwarding_recipient(struct tracked_message *m, const struct sto
 {
     const json_t *before = tracked_message_recipient(m, x4_json_text(detail, "address"));
     const bool is_redirection = slice_eq(t->action, SLICE_LIT("redirected"));
+    const bool is_known = tracked_message_recipient(m, x4_json_text(detail, "to")) != NULL;
     struct recipient_state *to;
 
     if (!is_redirection && !slice_eq(t->action, SLICE_LIT("copied")))
         return;
     to = find_recipient(m, json_object_get(detail, "to"));
-    if (to && is_redirection)
-        json_object_set(to->json, "report-requested", json_object_get(before, "report-requested"));
+    if (!to || !is_redirection)
+        return;
+    to->was_addressed_again |= is_known;
+    json_object_set(to->json, "report-requested", json_object_get(before, "report-requested"));
 }
 
 static void add_outcome(struct tracked_message *m, const struct meaning *meaning,

@@ -245,6 +245,8 @@ static void track_results(struct mta_work *w)
 
         json_object_set(detail, "list-member", is_member);
         json_object_set_new(detail, "via-list", json_string(list_text));
+        if (mts_extension_find(&r->extensions, MTS_EXT_REDIRECTION_HISTORY))
+            json_object_set_new(detail, "redirected", json_true());
         if (!json_is_true(is_member))
             json_object_set_new(detail, "destination", json_string(destination));
         mta_track(w->mta, w->txn, buf_cstr(&subject),

@@ -109,6 +109,8 @@ declare namespace Api {
     'list-member'?: boolean;
     /** In a report on a member: the address of the first list that was expanded. */
     'via-list'?: string;
+    /** In a report: the recipient has a redirection history. */
+    redirected?: true;
     /** In a delivery report: a gateway has passed the message to a system that confirms nothing. */
     handover?: true;
     address?: string;
