@@ -22,6 +22,7 @@ struct x400_reservation {
     struct connector_reservation row;
     int result;
     unsigned tries;
+    unsigned limit; /* with which the store was asked */
     int64_t since, ask_at;
     bool last_try;
     struct x400_caller caller;
@@ -101,8 +102,9 @@ static void ask(struct x400_reservation *s)
      * still hold reservations for this peer. */
     s->last_try =
         mta_all_nodes_lived_at(c->x->mta, s->since) || x400_now(c->x) > s->since + WAIT_MS;
+    s->limit = x400_incoming_limit(c);
     store_take_call(txn, &(struct store_call){s->row.id, slice_str(c->base.queue->dn)},
-                    (int)x400_incoming_limit(c));
+                    (int)s->limit);
     if (s->caller.token)
         x400_claim_token(txn, c->x->mta, s->token);
     store_commit(&txn, answered, s);
@@ -182,6 +184,9 @@ const struct x400_caller *x400_reservation_poll(struct x400_assoc *a, int *error
                (s->result || !mta_refresh_is_awaited(&s->partials))) {
         s->step = RESERVATION_DONE;
         *error = s->result;
+        /* The store has granted a place that a lowered limit may no longer allow. */
+        if (!s->result && x400_incoming_limit(a->connector) < s->limit)
+            *error = X4_EBUSY;
         return &s->caller;
     } else if (s->step == RESERVATION_TO_ASK && x400_now(a->x) >= s->ask_at) {
         ask(s);
