@@ -165,7 +165,7 @@ static int punch_file(void *ctx, int file, int64_t from, int64_t len)
     const int rc = result(fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, from, len));
 
     (void)ctx;
-    return rc == -ENOSYS ? -EOPNOTSUPP : rc;
+    return rc == -ENOSYS || rc == -EINVAL ? -EOPNOTSUPP : rc;
 }
 
 static int64_t find_hole(void *ctx, int file, int64_t from, int64_t *end)
