@@ -110,9 +110,9 @@ static int remove_doomed(struct engine_pg *e, struct pg_lookback *lookback, int6
 }
 
 /* Autovacuum comes once a minute, by when a queue has turned over many times, so we vacuum
- * ourselves. The dead rows of long values (TOAST) count too. Truncating locks a table, so it is
- * done only when space is short. We do not vacuum while the oldest snapshot is the same as at the
- * last run, because that would read all dead rows and remove none. */
+ * ourselves. The dead rows of long values (TOAST) count too. Truncating locks a table, so here it
+ * is done only when space is short. We do not vacuum while the oldest snapshot is the same as at
+ * the last run, because that would read all dead rows and remove none. */
 static int vacuum(struct engine_pg *e, int64_t *last_horizon)
 {
     static const struct pg_statement due = {
@@ -145,6 +145,42 @@ static int vacuum(struct engine_pg *e, int64_t *last_horizon)
     return rc;
 }
 
+/* The tables of messages that were mostly empty at the last look, as a list for VACUUM. */
+struct sparse_tables {
+    unsigned rounds;
+    char names[64];
+};
+
+/* Returns the space of a backlog to the file system. Autovacuum would do that, but finds no dead
+ * rows after our own vacuuming. Only tables that stay mostly empty are truncated, so that busy ones
+ * are not locked. A row takes about 2 KiB at most, because longer values are split. */
+static int truncate_sparse_tables(struct engine_pg *e, struct sparse_tables *last)
+{
+    static const struct pg_statement sparse = {
+        "", "SELECT string_agg(relname, ', ' ORDER BY relname) FROM pg_class"
+            " WHERE oid IN ('objects'::regclass, 'chunks'::regclass)"
+            " AND pg_table_size(oid) > 16 * 1024 * 1024"
+            " + 4096 * (pg_stat_get_live_tuples(oid) + pg_stat_get_live_tuples(reltoastrelid))"};
+    enum { ROUNDS_BETWEEN_LOOKS = 15 };
+    struct pg_connection *conn = &e->maintenance.conn;
+    char sql[128];
+
+    if (++last->rounds % ROUNDS_BETWEEN_LOOKS != 0)
+        return X4_OK;
+    PGresult *rows;
+    const int rc = pg_run(conn, &sparse, NULL, &rows);
+    const struct slice names = pg_octets(&(struct pg_row){.rows = rows});
+    const bool is_due = names.len > 0 && slice_eq(names, slice_str(last->names));
+
+    snprintf(last->names, sizeof(last->names), "%.*s", SLICE_ARG(names));
+    PQclear(rows);
+    if (!is_due)
+        return rc;
+    snprintf(sql, sizeof(sql), "VACUUM (SKIP_LOCKED, TRUNCATE) %s", last->names);
+    pg_send_once(conn, sql);
+    return pg_commit(conn, NULL);
+}
+
 /* ---- the thread ------------------------------------------------------------------------------ */
 
 static int open_connection(struct engine_pg *e)
@@ -164,6 +200,7 @@ static int open_connection(struct engine_pg *e)
 struct progress {
     struct pg_lookback doomed;
     int64_t vacuum_horizon;
+    struct sparse_tables sparse;
 };
 
 static int run_round(struct engine_pg *e, struct progress *progress, int64_t *more)
@@ -174,6 +211,8 @@ static int run_round(struct engine_pg *e, struct progress *progress, int64_t *mo
         rc = pg_repair_sequences(&e->maintenance.conn, NULL);
     if (!rc)
         rc = vacuum(e, &progress->vacuum_horizon);
+    if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
+        rc = truncate_sparse_tables(e, &progress->sparse);
     if (!rc)
         rc = pg_widen_key_of_nodes(&e->maintenance.conn);
     if (!rc)

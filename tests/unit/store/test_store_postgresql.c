@@ -380,6 +380,22 @@ static void space_comes_back_although_the_files_stay_long(void **state)
     assert_sound(a);
 }
 
+static void files_shrink_after_a_backlog(void **state)
+{
+    const char *size = "SELECT pg_table_size('chunks')";
+
+    (void)state;
+    put_large(a, 1, 1, 2 * LIMIT_CHUNK);
+    put_large(a, 2, 2, 20 * MIB);
+    assert_true(server_sql(size) > 20 * MIB);
+    fixture_reopen(a); /* The server publishes a connection's statistics when it ends. */
+    COMMIT_OK(a, store_end_item(txn, 2, 2));
+    AWAIT((pg_wake_thread(&engine_of(a)->maintenance), server_sql(size) < MIB));
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM chunks"), 2);
+    assert_int_equal(begun[DATABASE_UNKEPT], 0);
+    assert_sound(a);
+}
+
 static void an_old_snapshot_is_told_once(void **state)
 {
     char text[ENGINE_TEXT];
@@ -526,6 +542,7 @@ int main(int argc, char **argv)
         ON_SERVER(a_node_that_stalls_in_a_delivery_loses_the_mailbox),
         ON_SERVER(an_object_goes_when_two_end_its_items_at_once),
         ON_SERVER(space_comes_back_although_the_files_stay_long),
+        ON_SERVER(files_shrink_after_a_backlog),
         ON_SERVER(an_old_snapshot_is_told_once),
         ON_SERVER(a_shared_content_stays_for_its_other_object),
         ON_SERVER(plans_made_for_empty_tables_suit_full_ones),
