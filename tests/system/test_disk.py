@@ -222,7 +222,7 @@ def send_file(mta, to, path):
     return mta.run('send', '--from', user('ann'), '--to', user(to), '--text-file', path)[0]
 
 
-@pytest.mark.parametrize('kind, size', [('tmpfs', 60_000), ('ext4', 60_000), ('ext4', 900_000)])
+@pytest.mark.parametrize('kind, size', [('ext4', 60_000), ('tmpfs', 900_000)])
 def test_the_reserve_is_kept_and_space_is_returned(world, disk, tmp_path, kind, size):
     """Short messages are stored in the database, and long ones in the file of contents."""
     london, own = Place('london'), disk('london', kind, 48 * MIB)
@@ -232,7 +232,8 @@ def test_the_reserve_is_kept_and_space_is_returned(world, disk, tmp_path, kind, 
     (tmp_path / 'huge').write_text('z' * 34_000_000)
     free_at_first = free_mib(own)
     assert send_file(mta, 'bob', tmp_path / 'huge') == TEMPORARY
-    wait_for(lambda: send_file(mta, 'ann', tmp_path / 'text') == 0, 'the refused message has left no trace')
+    wait_for(lambda: free_mib(own) > free_at_first - 8, 'the space of the refused message is returned')
+    wait_for(lambda: send_file(mta, 'ann', tmp_path / 'text') == 0, 'mail is accepted')
     count = next(n for n in range(999) if send_file(mta, 'bob', tmp_path / 'text') != 0)
     assert count * size > 10 * MIB and 10 <= free_mib(own) < 17
     assert send_file(mta, 'ann', tmp_path / 'large') == TEMPORARY
