@@ -131,7 +131,6 @@ void mta_free(struct mta **handle)
         return;
     mta_in_free_deciding(mta);
     mta_item_decisions_free(mta);
-    json_decref(mta->works->sizes);
     json_decref(mta->works->rule_matches);
     mta_lookup_lanes_free(&mta->works->lanes);
     mta_free_confirmed_events(mta);

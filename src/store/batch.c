@@ -196,55 +196,24 @@ int store_find_track_since(struct store *store, int64_t time_ms, int64_t *number
 
 /* ---- mailboxes ------------------------------------------------------------------------------- */
 
-static int tally_step(struct store *store, struct slice mailbox, struct store_tally *tally)
-{
-    const int64_t before = tally->entries;
-    const int rc = store->engine->ops->tally_deliveries(engine_to_read(store), mailbox, tally);
-
-    tally->complete = rc || tally->entries - before < STORE_TALLY_STEP;
-    return rc;
-}
-
-int store_tally_mailboxes(struct store *store, const struct store_tallies_wanted *wanted)
-{
-    int64_t counted = 0;
-    int rc = X4_OK;
-
-    if (batch_ops(store) && wanted->count)
-        return batch_ops(store)->tally_mailboxes(engine_to_read(store), wanted);
-    for (size_t i = 0; !rc && i < wanted->count && counted < wanted->most;) {
-        struct store_tally *tally = &wanted->tallies[i];
-        const int64_t before = tally->entries;
-
-        rc = tally_step(store, wanted->mailboxes[i], tally);
-        counted += tally->entries - before;
-        i += tally->complete;
-    }
-    return rc;
-}
-
-static bool has_counted_enough(const struct store_tally *tally, int64_t enough)
-{
-    if (tally->complete)
-        return true;
-    return !tally->with_octets && tally->entries >= enough;
-}
-
-int store_count_deliveries(struct store *store, struct store_count *counts, size_t count)
+int store_get_totals(struct store *store, struct store_total *totals, size_t count)
 {
     int rc = X4_OK;
 
+    for (size_t n = 0; n < count; n++)
+        totals[n] = (struct store_total){.mailbox = totals[n].mailbox};
     if (batch_ops(store) && count)
-        return batch_ops(store)->count_deliveries(engine_to_read(store), counts, count);
-    for (size_t n = 0; n < count && !rc; n++) {
-        struct store_tally tally = {.with_octets = counts[n].with_octets};
-
-        while (!has_counted_enough(&tally, counts[n].enough))
-            rc = tally_step(store, counts[n].mailbox, &tally);
-        counts[n].entries = tally.entries;
-        counts[n].octets = tally.octets;
-    }
+        return batch_ops(store)->get_totals(engine_to_read(store), totals, count);
+    for (size_t n = 0; n < count && !rc; n++)
+        rc = store->engine->ops->get_total(engine_to_read(store), &totals[n]);
     return rc;
+}
+
+bool store_lacks_totals(struct store *store)
+{
+    const struct engine_batch_ops *ops = batch_ops(store);
+
+    return ops && ops->lacks_totals(store->engine);
 }
 
 /* ---- notes ----------------------------------------------------------------------------------- */

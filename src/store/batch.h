@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads many rows of the store in one call: queue items and mailbox entries with their messages,
- * digests, tracking records, counts of mailboxes, and notes (small values under a key). A database
+ * digests, tracking records, and notes (small values under a key). A database
  * server may have high latency, so each call takes one round trip, or a few if the rows are long.
  * Callbacks come in the order of the request, and may end the read as in store.h. */
 #pragma once
 
 #include "base/limits.h"
 #include "store/store.h"
+#include "store/totals.h"
 
 /* ---- items or deliveries, with their objects ------------------------------------------------- */
 
@@ -84,41 +85,6 @@ int store_scan_tracks(struct store *store, const struct store_tracks_wanted *wan
  * set back. */
 int store_find_track_since(struct store *store, int64_t time_ms, int64_t *number);
 
-/* ---- mailboxes ------------------------------------------------------------------------------- */
-
-/* The number of deliveries in a mailbox, counted without loading each delivery. */
-struct store_tally {
-    int64_t entries, unread;
-    int64_t last; /* id of the newest delivery, or 0 */
-    bool complete;
-    /* If the caller sets this, in all tallies of a call, the lengths of the contents are added up.
-     * That reads the row of each object, and takes much longer. */
-    bool with_octets;
-    int64_t octets;
-};
-enum { STORE_TALLY_STEP = 4096 }; /* deliveries counted in about a millisecond */
-
-struct store_tallies_wanted {
-    const struct slice *mailboxes;
-    struct store_tally *tallies; /* the caller sets all but the first to zeros */
-    size_t count;
-    int64_t most; /* approximate limit on the deliveries counted per call */
-};
-/* Counts the mailboxes in order, and continues the first one from where its tally stands. A call
- * does a limited amount of work, so call it again from the first tally that is not complete. */
-int store_tally_mailboxes(struct store *store, const struct store_tallies_wanted *wanted);
-
-/* A count that only has to be compared with a limit, such as a quota. It reads only an index, so
- * one call is enough for mailboxes of any size. */
-struct store_count {
-    struct slice mailbox;
-    int64_t enough;   /* counting may stop here */
-    int64_t entries;  /* the result */
-    bool with_octets; /* also add up the content sizes, which reads every entry */
-    int64_t octets;
-};
-int store_count_deliveries(struct store *store, struct store_count *counts, size_t count);
-
 /* ---- notes ----------------------------------------------------------------------------------- */
 
 struct store_notes_wanted {
@@ -142,8 +108,8 @@ struct engine_batch_ops {
     int (*scan_tracks)(struct engine *engine, const struct store_tracks_wanted *wanted,
                        store_tracks_fn *each, void *ctx);
     int (*find_track_since)(struct engine *engine, int64_t time_ms, int64_t *number);
-    int (*tally_mailboxes)(struct engine *engine, const struct store_tallies_wanted *wanted);
-    int (*count_deliveries)(struct engine *engine, struct store_count *counts, size_t count);
+    int (*get_totals)(struct engine *engine, struct store_total *totals, size_t count);
+    bool (*lacks_totals)(struct engine *engine); /* Needed beside 0.8. */
     int (*scan_note_ranges)(struct engine *engine, const struct store_notes_wanted *wanted,
                             store_notes_fn *each, void *ctx);
 };

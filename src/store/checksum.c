@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Computes and verifies the checksums by which the store detects damaged envelopes and contents
- * (checksum.h), and tolerates data that older releases wrote without them. All constants here are
+ * (checksum.h), and tolerates data that was stored without them. All constants here are
  * part of the stored format. */
 #include "store/checksum.h"
 
@@ -93,8 +93,8 @@ uint64_t checksum_of_envelope(struct checksummer *s, const struct store_object *
 }
 
 /* An envelope changes when it leaves the quarantine, or when results that are known already are
- * removed from a report. Release 0.2 makes these changes without updating the sum. The length and
- * the quarantine flag in the sum reveal such a change, and the sum is then ignored. */
+ * removed from a report. Stores may hold objects that were changed so without a new sum. The length
+ * and the quarantine flag in the sum reveal such a change, and the sum is then ignored. */
 static bool is_of_former_envelope(const struct store_object *object, uint64_t sum)
 {
     const uint64_t changed = marks_of(object) ^ sum;

@@ -8,7 +8,7 @@
 
 #include <stdint.h>
 
-/* A computed sum has its highest bit set. Contents written by release 0.2 or earlier have no sums,
+/* A computed sum has its highest bit set. Old contents may have been stored without sums,
  * and one of these values stands in for each. */
 enum {
     CHECKSUM_UNKNOWN = 0,

@@ -6,11 +6,12 @@
  * id it has seen would miss the other one. */
 #pragma once
 
-#include "store/store.h"
+#include "store/totals.h"
 
-/* Adds a delivery whose id is higher than any previous id in the mailbox. If quota is not 0 and the
- * mailbox already has that many entries, the transaction fails with X4_EEXIST. */
-void store_deliver(struct store_txn *txn, const struct store_delivery *delivery, int64_t quota);
+/* Adds a delivery whose id is higher than any previous id in the mailbox. If the mailbox is
+ * already full by that quota, the transaction fails with X4_EEXIST. */
+void store_deliver(struct store_txn *txn, const struct store_delivery *delivery,
+                   struct store_quota quota);
 /* Adds a delivery that belongs to the one that store_deliver() has just added. The only link
  * between the two is that this one gets the next id. */
 void store_attach(struct store_txn *txn, const struct store_delivery *delivery);

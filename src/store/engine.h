@@ -98,7 +98,7 @@ struct op_delete {
 struct op_addition {
     struct store_delivery row; /* first */
     enum { ADD_DELIVERED, ADD_ATTACHED, ADD_UNORDERED } how;
-    int64_t quota;
+    struct store_quota quota;
 };
 
 struct op_move {
@@ -331,8 +331,7 @@ struct engine_ops {
     int (*count_numbered)(struct engine *engine, const struct store_selection *selection,
                           struct store_span *out);
     const struct engine_batch_ops *batch; /* see batch.h; NULL: single reads serve instead */
-    /* Adds up to STORE_TALLY_STEP of those after out->last. */
-    int (*tally_deliveries)(struct engine *engine, struct slice mailbox, struct store_tally *out);
+    int (*get_total)(struct engine *engine, struct store_total *total); /* its numbers are zeros */
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
     int64_t (*capacity)(struct engine *engine);   /* may be NULL */

@@ -10,8 +10,7 @@
  * An entry is deleted with its delivery. A counter is never deleted or decreased, so a mailbox
  * never reuses a number. Numbers may have gaps.
  *
- * The reads are like those of store.h, and take one round trip. Reads and commits return X4_EUNSUPP
- * while a database still has the tables of release 0.2. */
+ * The reads are like those of store.h, and take one round trip. */
 #pragma once
 
 #include "store/store.h"

@@ -5,6 +5,7 @@
 #include "store/sql_template.h"
 
 #include "base/buf.h"
+#include "store/totals.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -89,7 +90,12 @@ char *sql_template_expand(const struct sql_template *template)
     buf_init(&text, SIZE_MAX); /* the program's constants limit it */
     for (const char *list; (list = find_list(sql)) != NULL; sql = list + strcspn(list, "}") + 1) {
         buf_append(&text, sql, (size_t)(list - sql));
-        append_list(&text, template, list);
+        if (strncmp(list, "{totals}", strlen("{totals}")) != 0)
+            append_list(&text, template, list);
+        else if (template->schema >= SQL_SHARED_TOTALS_SCHEMA)
+            buf_text(&text, "totals");
+        else
+            buf_text(&text, "(" SQL_SHARES("deliveries") ")");
     }
     buf_append(&text, sql, strlen(sql) + 1);
     if (text.error)

@@ -7,12 +7,15 @@
  *     {item:$#}              $3, $4, ...   (numbered after the statement's own $1 and $2)
  *     {item*}                as {item}, for reading: a column that the database does not have yet
  *                            is not left out, but gives an empty value
+ *     {totals}               that table (totals.h), or a query that stands in for it
  */
 #pragma once
 
 #include "store/record.h"
 
 enum { SQL_TEMPLATE_RECORDS = 2 };
+/* Needed beside 0.8, like {totals}: the first version of PostgreSQL's schema with that table. */
+enum { SQL_SHARED_TOTALS_SCHEMA = 3 };
 
 struct sql_template {
     const char *sql;

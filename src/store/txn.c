@@ -198,7 +198,8 @@ static void add_delivery(struct store_txn *txn, const struct op_addition *additi
         txn->first_addition = *place;
 }
 
-void store_deliver(struct store_txn *txn, const struct store_delivery *delivery, int64_t quota)
+void store_deliver(struct store_txn *txn, const struct store_delivery *delivery,
+                   struct store_quota quota)
 {
     store_announce(txn, delivery->mailbox, STORE_MAILBOX_DELIVERED);
     add_delivery(txn, &(struct op_addition){*delivery, ADD_DELIVERED, quota});

@@ -62,6 +62,30 @@ int memory_refuse(struct engine_memory *e, int error, const char *what, int64_t 
     return error;
 }
 
+/* Adds the change's numbers to the total of its mailbox. */
+static int change_total(struct engine_memory *e, struct store_total change)
+{
+    const struct memory_key key = memory_key_of_text('B', change.mailbox, 0);
+    const struct store_total before = memory_total(e, change.mailbox);
+    struct store_total *after = malloc(sizeof(*after));
+
+    if (!after)
+        return X4_ENOMEM;
+    *after = (struct store_total){.entries = before.entries + change.entries,
+                                  .unread = before.unread + change.unread,
+                                  .octets = before.octets + change.octets};
+    return kv_set(e->kv, memory_key(&key), after);
+}
+
+/* sign is 1 for a delivery that is added, and -1 for one that is removed. */
+static int count_delivery(struct engine_memory *e, const struct store_delivery *d, int64_t sign)
+{
+    const struct store_object *object = memory_get(e, 'O', d->object_id);
+    const int64_t octets = object ? (int64_t)object->content_len : 0;
+
+    return change_total(e, (struct store_total){d->mailbox, sign, sign * !d->read, sign * octets});
+}
+
 /* ---- objects --------------------------------------------------------------------------------- */
 
 /* The items of an object, taken out of or put into the order of service by its columns. */
@@ -81,6 +105,21 @@ static int order_items(struct engine_memory *e, const struct store_object *objec
     return rc;
 }
 
+static int resize_deliveries(struct engine_memory *e, int64_t object_id, int64_t growth)
+{
+    struct memory_key prefix = memory_key_of('R', object_id);
+    struct kv_entry at = {.value = NULL};
+    int rc = X4_OK;
+
+    memory_key_octets(&prefix, SLICE_LIT("V"));
+    while (!rc && growth && memory_next(e, &prefix, &at)) {
+        const struct store_delivery *d = memory_get(e, 'V', *(const int64_t *)at.value);
+
+        rc = change_total(e, (struct store_total){d->mailbox, .octets = growth});
+    }
+    return rc;
+}
+
 static int put_object(struct engine_memory *e, const struct op *op)
 {
     const struct memory_key key = memory_key_of('O', op->u.object.id);
@@ -92,6 +131,8 @@ static int put_object(struct engine_memory *e, const struct op *op)
         return memory_refuse(e, X4_EEXIST, "content already exists: object", object.id);
     if (before)
         object.content = before->content;
+    if (before && !rc)
+        rc = resize_deliveries(e, object.id, (int64_t)(object.content_len - before->content_len));
     if (!rc)
         rc = memory_set(e, &key, &record_object, &object);
     return rc ? rc : order_items(e, &object, true);
@@ -142,6 +183,8 @@ static int remove_delivery(struct engine_memory *e, const struct store_delivery 
     int rc = memory_unset(e, key_of_reference(delivery->object_id, 'V', id));
 
     if (!rc)
+        rc = count_delivery(e, delivery, -1);
+    if (!rc)
         rc = memory_unset(e, memory_key_of_text('M', delivery->mailbox, id));
     return rc ? rc : memory_unset(e, memory_key_of('V', id));
 }
@@ -166,22 +209,16 @@ static int put_delivery(struct engine_memory *e, const struct op *op)
     if (!rc)
         rc = memory_set_id(e, key_of_reference(delivery->object_id, 'V', delivery->id),
                            delivery->id);
-    return rc;
+    return rc ? rc : count_delivery(e, delivery, 1);
 }
 
 static int add_delivery(struct engine_memory *e, const struct op *op)
 {
     const struct op_addition *a = &op->u.addition;
-    struct kv_entry at = {.value = NULL};
-    struct memory_key prefix;
-    int64_t entries = 0;
+    const struct store_total total = memory_total(e, a->row.mailbox);
 
-    memory_key_table(&prefix, 'M');
-    memory_key_text(&prefix, a->row.mailbox);
-    while (entries < a->quota && memory_next(e, &prefix, &at))
-        entries++;
-    if (a->quota && entries == a->quota)
-        return memory_refuse(e, X4_EEXIST, "a mailbox has reached its quota of", a->quota);
+    if (store_is_full(a->quota, total.entries, total.octets))
+        return memory_refuse(e, X4_EEXIST, "a mailbox is full: object", a->row.object_id);
     return put_delivery(e, op);
 }
 
@@ -198,12 +235,15 @@ static int set_read(struct engine_memory *e, const struct op *op)
     const struct memory_key key = memory_key_of('V', op->u.flag.id);
     const struct store_delivery *before = kv_get(e->kv, memory_key(&key));
     struct store_delivery changed;
+    int rc;
 
     if (!before)
         return X4_OK;
     changed = *before;
     changed.read = op->u.flag.read;
-    return memory_set(e, &key, &record_delivery, &changed);
+    rc = change_total(e,
+                      (struct store_total){before->mailbox, .unread = before->read - changed.read});
+    return rc ? rc : memory_set(e, &key, &record_delivery, &changed);
 }
 
 /* Each move takes the first one out of the range that is searched. */
@@ -569,7 +609,7 @@ const struct engine_ops engine_memory = {
     .read_content = memory_read_content,
     .get_partial = memory_get_partial,
     .read_partial = memory_read_partial,
-    .tally_deliveries = memory_tally_deliveries,
+    .get_total = memory_get_total,
     .scan = memory_scan,
     .find_unnumbered = memory_find_unnumbered,
     .count_numbered = memory_count_numbered,

@@ -13,6 +13,7 @@
  * - R object, I or V, id: int64_t, the id; who refers to an object
  * - V delivery: struct store_delivery
  * - M mailbox, id: int64_t, the delivery's id
+ * - B mailbox, 0: struct store_total, with only entries, unread and octets
  * - U mailbox, number: struct store_numbered
  * - X delivery, number: int64_t, the number
  * - Z mailbox, 0: struct store_counter
@@ -131,7 +132,9 @@ int memory_get_numbered(struct engine *engine, const struct store_numbers *wante
 /* ---- memory_read.c: as in store.h ------------------------------------------------------------ */
 int memory_scan(struct engine *engine, struct scan *scan);
 int memory_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
-int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
+int memory_get_total(struct engine *engine, struct store_total *total);
+/* The stored total, without `last`. The caller has the lock. */
+struct store_total memory_total(const struct engine_memory *e, struct slice mailbox);
 int memory_check(struct engine *engine, char *text, size_t size);
 /* The number of the content that an object has, or is receiving, in chunks; 0: none. */
 int64_t memory_content(const struct engine_memory *e, int64_t object_id);

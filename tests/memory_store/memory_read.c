@@ -255,28 +255,29 @@ static int scan_mailboxes(struct engine *engine, struct slice after, unsigned li
     return rc == X4_ENOTFOUND ? X4_OK : rc;
 }
 
-struct tallying {
-    struct engine_memory *e;
-    struct store_tally *tally;
-};
-
-static bool tally(void *ctx, const struct store_delivery *delivery)
+struct store_total memory_total(const struct engine_memory *e, struct slice mailbox)
 {
-    const struct tallying *of = ctx;
-    const struct store_object *object = memory_get(of->e, 'O', delivery->object_id);
-    struct store_tally *t = of->tally;
+    const struct memory_key key = memory_key_of_text('B', mailbox, 0);
+    const struct store_total *stored = kv_get(e->kv, memory_key(&key));
+    struct store_total total = stored ? *stored : (struct store_total){.entries = 0};
 
-    t->octets += t->with_octets && object ? (int64_t)object->content_len : 0;
-    t->entries++;
-    t->unread += !delivery->read;
-    t->last = delivery->id;
-    return t->entries % STORE_TALLY_STEP != 0;
+    total.mailbox = mailbox;
+    return total;
 }
 
-int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
+int memory_get_total(struct engine *engine, struct store_total *total)
 {
-    return scan_deliveries(engine, &(struct delivery_range){mailbox, .after = out->last}, tally,
-                           &(struct tallying){memory_of(engine), out});
+    struct engine_memory *e = memory_of(engine);
+    struct kv_entry at = {.value = NULL};
+    struct memory_key prefix;
+
+    memory_key_table(&prefix, 'M');
+    memory_key_text(&prefix, total->mailbox);
+    lock(e);
+    *total = memory_total(e, total->mailbox);
+    while (memory_next(e, &prefix, &at))
+        total->last = *(const int64_t *)at.value;
+    return unlock(e, X4_OK);
 }
 
 static int scan_track(struct engine *engine, struct slice local_id, int64_t after,
@@ -482,6 +483,40 @@ static const char *check_object(const struct engine_memory *e, const struct stor
 
 /* References to objects cannot be wrong here: put_item() and put_delivery() see to it, and nothing
  * else changes the map. */
+/* Subtracts the mailbox's deliveries from its total, which must leave nothing. The key of a total
+ * is that of the mailbox's deliveries, but for the table's letter and the number. */
+static bool is_total_right(const struct engine_memory *e, const struct kv_entry *stored)
+{
+    struct store_total rest = *(const struct store_total *)stored->value;
+    struct kv_entry at = {.value = NULL};
+    struct memory_key prefix;
+
+    memory_key_table(&prefix, 'M');
+    memory_key_octets(&prefix, slice_sub(stored->key, 1, stored->key.len - 1 - sizeof(int64_t)));
+    while (memory_next(e, &prefix, &at)) {
+        const struct store_delivery *d = memory_get(e, 'V', *(const int64_t *)at.value);
+        const struct store_object *object = memory_get(e, 'O', d->object_id);
+
+        rest.entries--;
+        rest.unread -= !d->read;
+        rest.octets -= object ? (int64_t)object->content_len : 0;
+    }
+    return !rest.entries && !rest.unread && !rest.octets;
+}
+
+static bool are_totals_right(const struct engine_memory *e)
+{
+    struct kv_entry at = {.value = NULL};
+    struct memory_key prefix;
+
+    memory_key_table(&prefix, 'B');
+    while (memory_next(e, &prefix, &at)) {
+        if (!is_total_right(e, &at))
+            return false;
+    }
+    return true;
+}
+
 int memory_check(struct engine *engine, char *text, size_t size)
 {
     struct engine_memory *e = memory_of(engine);
@@ -497,6 +532,10 @@ int memory_check(struct engine *engine, char *text, size_t size)
         wrong = check_object(e, object);
         if (wrong)
             snprintf(text, size, "%s: %lld", wrong, (long long)object->id);
+    }
+    if (!wrong && !are_totals_right(e)) {
+        wrong = "wrong totals of a mailbox";
+        snprintf(text, size, "%s", wrong);
     }
     return unlock(e, wrong ? X4_EIO : X4_OK);
 }

@@ -18,17 +18,9 @@ static inline bool store_has_digest(struct store *store, struct slice digest)
     return store_find_digest(store, digest) == X4_OK;
 }
 
-/* Adds the entries after tally->last. */
-static inline int store_tally_on(struct store *store, struct slice mailbox,
-                                 struct store_tally *tally)
+static inline int store_get_total(struct store *store, struct slice mailbox,
+                                  struct store_total *out)
 {
-    return store_tally_mailboxes(store,
-                                 &(struct store_tallies_wanted){&mailbox, tally, 1, INT64_MAX});
-}
-
-static inline int store_tally_deliveries(struct store *store, struct slice mailbox,
-                                         struct store_tally *out)
-{
-    *out = (struct store_tally){.entries = 0};
-    return store_tally_on(store, mailbox, out);
+    out->mailbox = mailbox;
+    return store_get_totals(store, out, 1);
 }

@@ -57,9 +57,9 @@ static int read_partial(struct engine *engine, int64_t id, uint32_t seq, void *t
     PASS_ON(memory_read_partial, id, seq, to, got);
 }
 
-static int tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
+static int get_total(struct engine *engine, struct store_total *total)
 {
-    PASS_ON(memory_tally_deliveries, mailbox, out);
+    PASS_ON(memory_get_total, total);
 }
 
 static int find_unnumbered(struct engine *engine, struct slice mailbox,
@@ -290,7 +290,7 @@ void member_add_reads(struct engine_ops *ops, struct engine_shared_ops *shared)
     ops->read_content = read_content;
     ops->get_partial = get_partial;
     ops->read_partial = read_partial;
-    ops->tally_deliveries = tally_deliveries;
+    ops->get_total = get_total;
     ops->scan = scan;
     ops->find_unnumbered = find_unnumbered;
     ops->count_numbered = count_numbered;

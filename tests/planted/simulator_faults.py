@@ -74,8 +74,8 @@ FAULTS = {
         ('src/mta/decide/redirect.c', 'if (!error && is_circle(w, &r)) {',
          'if (!error && is_circle(w, &r) && mta_work_envelope(w)->trace.count > 2)\n'
          '        error = X4_EINVAL;\n    if (!error && is_circle(w, &r)) {')],
-    'a quota forgets open transactions': [
-        ('src/store/sqlite/quota.c', '        fill->at_most++;', '        (void)fill;')],
+    'a commit ignores the quota': [
+        ('src/store/sqlite/sqlite_write.c', 'if (rc || !is_full)', 'if (rc || !is_full || a->row.id)')],
     'anybody may sign a bind': [
         ('src/connector/x400/security/strong_bind.c', 'TLS_SIGNER, &t->proof->verdict))',
          'TLS_SIGNER, &t->proof->verdict) || t->signer)')],

@@ -331,10 +331,10 @@ void sim_office_inspect(struct sim_world *w, struct sim_node *n)
 {
     const bool office = sim_is_office(w->plan, n->number);
     const char *empty = office ? MTA_RECEIPTS : MTA_ARCHIVE;
-    struct store_tally left;
+    struct store_total left;
 
     sim_node_allow_reads(n);
-    if (store_tally_deliveries(n->store, slice_str(empty), &left) == X4_OK && left.entries)
+    if (store_get_total(n->store, slice_str(empty), &left) == X4_OK && left.entries)
         sim_violated(w, "put-away", 0, "%s has %lld rows in %s", n->name, (long long)left.entries,
                      empty);
     if (office)

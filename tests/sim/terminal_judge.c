@@ -278,7 +278,7 @@ static int64_t kept(const struct sim_terminal *t)
 static int64_t stored(const struct sim_terminal *t)
 {
     const struct sim_node *n = &t->world->node[t->node];
-    struct store_tally tally;
+    struct store_total total;
     char dn[SIM_DN];
     int error;
 
@@ -286,9 +286,9 @@ static int64_t stored(const struct sim_terminal *t)
         return -1;
     snprintf(dn, sizeof(dn), SIM_RECIPIENTS "U%d", t->user);
     sim_node_allow_reads(n);
-    error = store_tally_deliveries(n->store, slice_str(dn), &tally);
+    error = store_get_total(n->store, slice_str(dn), &total);
     sim_node_forbid_reads(n);
-    return error ? -1 : tally.entries;
+    return error ? -1 : total.entries;
 }
 
 bool sim_terminals_have_all(const struct sim_world *w)

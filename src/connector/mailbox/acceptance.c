@@ -15,15 +15,14 @@ enum condition { AWAY, FULL, DISABLED, CONDITIONS }; /* as the values of deputy-
 static bool is_full(struct mta_lookups *lookups, const struct conf_object *o)
 {
     struct mta *mta = lookups->mta;
-    const int64_t quota = conf_int(o, "quota");
-    const int64_t size = lookups->ignores_default_quota
-                             ? conf_int(o, "size-quota")
-                             : conf_size_quota(mta_directory(mta), mta_server(mta), o);
+    const int64_t mib = lookups->ignores_default_quota
+                            ? conf_int(o, "size-quota")
+                            : conf_size_quota(mta_directory(mta), mta_server(mta), o);
+    const struct store_quota quota = {conf_int(o, "quota"), mib * MIB};
 
-    if (lookups->ignores_quotas)
+    if (lookups->ignores_quotas || !store_is_limited(quota))
         return false;
-    return (quota && mta_lookup_is_full(lookups, o->dn, quota)) ||
-           (size && mta_lookup_is_oversize(lookups, o->dn, size * MIB));
+    return mta_lookup_is_full(lookups, o->dn, quota);
 }
 
 /* Sets the verdict if the mailbox is disabled or full, or its owner is away. If several of these

@@ -6,7 +6,6 @@
 #include "base/units.h"
 #include "conf/directory/index/aftn.h"
 #include "conf/directory/index/parties.h"
-#include "conf/directory/index/quota.h"
 #include "mta/receipt/receipt.h"
 #include "mta/retain/archive.h"
 #include "mta/work/lookups.h"
@@ -83,15 +82,13 @@ static void put_entry(struct mta *mta, const struct mta_delivery *d, const struc
     const struct mta_entry entry = {0, row->object_id, o->dn,
                                     store_delivery_recipient(row->envelope)};
     const bool is_limited = entry.recipient != STORE_NO_RECIPIENT && !d->no_limits;
-    const int64_t quota = conf_int(o, "quota");
     char mark[MTA_BORROWED_MARK];
 
     if (d->is_borrowed)
         store_put_digest(d->txn, mta_borrowed_mark(row, mark),
                          d->now_ms + (int64_t)MTA_BORROWED_MARK_DAYS * DAY_MS);
-    store_deliver(d->txn, row, is_limited ? quota : 0);
-    if (quota || conf_size_quota(mta_directory(mta), mta_server(mta), o))
-        mta_lookups_add_entry(d->lookups, o->dn, is_limited, d->content_len);
+    store_deliver(d->txn, row,
+                  mta_lookups_add_entry(d->lookups, o->dn, is_limited, d->content_len));
     if (mta_receipt_note(mta, d->txn, &entry, MTA_ENTRY_DELIVERED) ||
         mta_archive_delivery(mta, d, o->dn))
         store_fail(d->txn, X4_ENOMEM);

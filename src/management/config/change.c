@@ -16,16 +16,18 @@
 #include "management/config/prepare.h"
 #include "management/config/reload.h"
 #include "management/gateways/releases.h"
-#include "management/mailbox/entry_counts.h"
 #include "management/monitor/monitor.h"
 #include "management/routing/routing.h"
 #include "management/storage/removed_mailboxes.h"
 #include "store/shared.h"
+#include "store/totals.h"
 
 #include <assert.h>
 #include <stdio.h>
 
 enum { NODES_WAIT_MS = 5000, NODES_POLL_MS = 50, RESPONSE_BLOCK_SIZE = 64 * 1024 };
+
+enum { TOTALS_AT_ONCE = 64 };
 
 struct change {
     struct task task;
@@ -44,7 +46,8 @@ struct change {
     struct later_edits later_edits;
     json_t *stranded;            /* names of removed connectors that have a queue */
     size_t checked;              /* how many of the changes have been checked for removals */
-    struct entry_counts removed; /* mailboxes whose entries are being counted */
+    struct store_total removed[TOTALS_AT_ONCE]; /* mailboxes whose entries are being counted */
+    size_t removed_count;
     struct reroute_preview *preview;
     json_t *queued;       /* the result of the reroute preview */
     json_t *not_reverted; /* the changes that a revert could not undo */
@@ -294,10 +297,8 @@ static void continue_change(void *ctx);
 static int count_entries(struct store *reader, void *ctx)
 {
     struct change *ch = ctx;
-    const int error = entry_counts_read(&ch->removed, reader);
+    const int error = store_get_totals(reader, ch->removed, ch->removed_count);
 
-    if (error)
-        ch->removed.complete = ch->removed.count;
     return control_is_unanswered(error) ? error : X4_OK;
 }
 
@@ -309,24 +310,20 @@ static void warn_of_entries(void *ctx)
         refuse_change(ch, X4_EBUSY);
         return;
     }
-    if (ch->removed.complete < ch->removed.count) {
-        task_read(ch, count_entries, warn_of_entries);
-        return;
-    }
-    for (size_t i = 0; i < ch->removed.count; i++) {
-        const long long entries = ch->removed.tally[i].entries;
+    for (size_t i = 0; i < ch->removed_count; i++) {
+        const long long entries = ch->removed[i].entries;
         json_t *warning;
 
         if (!entries)
             continue;
         warning = json_sprintf("%.*s: %lld %s will be left behind: see x400ctl orphans list, "
                                "or Mailboxes in the console",
-                               SLICE_ARG(ch->removed.mailbox[i]), entries,
+                               SLICE_ARG(ch->removed[i].mailbox), entries,
                                entries == 1 ? "entry" : "entries");
         json_array_append(ch->left_behind, warning);
         json_array_append_new(ch->warnings, warning);
     }
-    ch->removed = (struct entry_counts){.count = 0};
+    ch->removed_count = 0;
     continue_change(ch);
 }
 
@@ -377,7 +374,7 @@ static bool check_next_removal(struct change *ch)
     if (item->class_->id == CONF_CONNECTOR)
         warn_of_connector(ch, item->dn);
     else if (item->class_->id == CONF_MAILBOX && !ch->target)
-        entry_counts_add(&ch->removed, slice_str(item->dn));
+        ch->removed[ch->removed_count++].mailbox = slice_str(item->dn);
     return true;
 }
 
@@ -420,9 +417,9 @@ static void continue_change(void *ctx)
         return;
     }
     for (unsigned n = 0; n < CONTROL_ROWS_AT_ONCE; n++) {
-        if (ch->removed.count < ENTRY_COUNTS_MAX && check_next_removal(ch))
+        if (ch->removed_count < TOTALS_AT_ONCE && check_next_removal(ch))
             continue;
-        if (ch->removed.count) {
+        if (ch->removed_count) {
             task_read(ch, count_entries, warn_of_entries);
             return;
         }

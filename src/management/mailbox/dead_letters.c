@@ -20,7 +20,7 @@ struct dead_letters {
 
     /* During a count the reading thread has the following. */
     char dn[CONF_DN_MAX + 1];
-    struct store_count counted;
+    struct store_total counted;
     int64_t first_delivered_ms; /* 0: the mailbox is empty */
 };
 
@@ -35,9 +35,9 @@ static int count_all(struct store *reader, void *ctx)
     struct dead_letters *d = ctx;
     int error;
 
-    d->counted = (struct store_count){slice_str(d->dn), DEAD_LETTERS_MAX};
+    d->counted = (struct store_total){slice_str(d->dn)};
     d->first_delivered_ms = 0;
-    error = store_count_deliveries(reader, &d->counted, 1);
+    error = store_get_totals(reader, &d->counted, 1);
     if (error || d->counted.entries == 0)
         return error;
     error = store_scan_deliveries_after(reader, slice_str(d->dn), 0, note_first, d);

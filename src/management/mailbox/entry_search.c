@@ -53,8 +53,7 @@ struct entries {
     bool oldest_first;
     bool shows_all_results;
     int64_t next;
-    int64_t total; /* -1: not wanted */
-    struct store_tally tally;
+    int64_t total;                /* -1: not wanted */
     int64_t ids[ADMIN_PAGE_ROWS]; /* the entries whose first octets are wanted */
     struct slice head;            /* the first octets of the entry that is being offered */
     size_t id_count;
@@ -205,19 +204,17 @@ static bool count_or_take(void *ctx, const struct store_delivery *d)
     return count_entry(ctx, &row) && search_take(ctx, d->id, NULL);
 }
 
-/* Without a filter the store can count by its index alone. */
+/* Without a filter, the count is the stored total. */
 static int scan_to_count(struct search *s, struct store *reader)
 {
     struct entries *e = entries_of(s);
-    const struct slice mailbox = slice_str(e->mailbox);
+    struct store_total total = {slice_str(e->mailbox)};
     int error;
 
     if (s->filter->terms)
         return scan_mailbox(s, reader, count_or_take);
-    error = store_tally_mailboxes(
-        reader, &(struct store_tallies_wanted){&mailbox, &e->tally, 1, SEARCH_TALLIED_AT_ONCE});
-    e->total = e->tally.entries;
-    s->scan_has_more = !e->tally.complete;
+    error = store_get_totals(reader, &total, 1);
+    e->total = total.entries;
     return error;
 }
 

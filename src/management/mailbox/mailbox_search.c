@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers the API's requests to list or search the configured mailboxes, by supplying them to the
- * common search (search/search.h). Counting a mailbox's entries is what takes time, so it is done
- * only for the rows that are shown, unless the filter or the sort order needs the counts. */
+ * common search (search/search.h). A mailbox's totals are read from the store only for the rows
+ * that are shown, unless the filter or the sort order needs them. */
 #include "base/error.h"
 #include "conf/directory/index/quota.h"
 #include "management/common/handlers.h"
@@ -28,8 +28,8 @@ struct mailboxes {
     struct search search;
     const struct conf_object *server;
     const struct conf_object *next; /* the next mailbox to scan */
-    bool counts;                    /* Entries are counted in this pass. */
-    bool with_sizes;
+    bool counts;                    /* Totals are read in this pass. */
+    bool shows_sizes;
     enum sort sort;
     bool reversed;
     /* The scan can stop after one page, because the directory is already in the requested order and
@@ -47,6 +47,11 @@ static struct mailboxes *mailboxes_of(struct search *s)
 
 /* ---- rows ------------------------------------------------------------------------------------ */
 
+static bool has_total(const struct ranked *row)
+{
+    return slice_present(row->total.mailbox);
+}
+
 static bool test(struct search *s, void *ctx, size_t field, const struct filter_term *term)
 {
     const struct ranked *row = ctx;
@@ -56,11 +61,11 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
     if (field == NAME)
         return search_name_matches(term, slice_str(conf_dn_leaf(mailbox->dn))) ||
                search_text_matches(term, conf_str(mailbox, "display-name"));
-    if (field == SIZE && row->tally.complete)
-        return filter_number(term, row->tally.octets);
+    if (field == SIZE && has_total(row))
+        return filter_number(term, row->total.octets);
     if (field != ADDRESS)
-        return row->tally.complete
-                   ? filter_number(term, field == ENTRIES ? row->tally.entries : row->tally.unread)
+        return has_total(row)
+                   ? filter_number(term, field == ENTRIES ? row->total.entries : row->total.unread)
                    : search_undecided(s);
     for (size_t i = 0; (address = conf_item(mailbox, "addresses", i)); i++) {
         if (search_address_matches(s, term, address))
@@ -77,7 +82,7 @@ static int scan_directory(struct search *s, struct store *reader)
     if (m->ends_early && m->ranking.count > m->ranking.limit)
         return X4_OK;
     for (bool goes_on = true; goes_on && m->next;) {
-        struct ranked row = {.row = m->next, .tally.with_octets = m->with_sizes};
+        struct ranked row = {.row = m->next};
 
         m->next = directory_next(s->directory, CONF_MAILBOX, m->next);
         goes_on = search_take(s, 0, search_keep(s, &row, sizeof(row)));
@@ -85,41 +90,35 @@ static int scan_directory(struct search *s, struct store *reader)
     return X4_OK;
 }
 
-/* Counts the entries of those mailboxes whose count is not complete. An earlier portion may already
- * have counted a part of the first. */
-static int count_entries(struct search *s, struct store *reader, void **rows, size_t count)
+/* Reads the totals of those mailboxes that do not have them yet. */
+static int read_totals(struct search *s, struct store *reader, void **rows, size_t count)
 {
-    struct slice names[SEARCH_LOADED_AT_ONCE];
-    struct store_tally entry_counts[SEARCH_LOADED_AT_ONCE];
-    struct ranked *open[SEARCH_LOADED_AT_ONCE];
-    struct store_tallies_wanted wanted = {names, entry_counts, 0, SEARCH_TALLIED_AT_ONCE};
+    struct store_total totals[SEARCH_LOADED_AT_ONCE];
+    struct ranked *owners[SEARCH_LOADED_AT_ONCE];
+    size_t wanted = 0;
     int error;
 
     for (size_t i = 0; i < count; i++) {
         struct ranked *row = rows[i];
 
-        if (row->tally.complete)
+        if (has_total(row))
             continue;
-        open[wanted.count] = row;
-        names[wanted.count] = slice_str(((const struct conf_object *)row->row)->dn);
-        entry_counts[wanted.count++] = row->tally;
+        owners[wanted] = row;
+        totals[wanted++].mailbox = slice_str(((const struct conf_object *)row->row)->dn);
     }
-    error = store_tally_mailboxes(reader, &wanted);
-    for (size_t i = 0; i < wanted.count; i++) {
-        s->work +=
-            (size_t)(entry_counts[i].entries - open[i]->tally.entries) / SEARCH_TALLIED_PER_WORK;
-        open[i]->tally = entry_counts[i];
-    }
+    s->work += wanted * SEARCH_WORK_OF_A_ROW;
+    error = store_get_totals(reader, totals, wanted);
+    for (size_t i = 0; i < wanted && !error; i++)
+        owners[i]->total = totals[i];
     return error;
 }
 
 static int load(struct search *s, struct store *reader, void **rows, size_t count)
 {
-    const bool counts = mailboxes_of(s)->counts;
-    const int error = counts ? count_entries(s, reader, rows, count) : X4_OK;
+    const int error = mailboxes_of(s)->counts ? read_totals(s, reader, rows, count) : X4_OK;
 
     for (size_t i = 0; i < count && !error; i++) {
-        if ((counts && !((const struct ranked *)rows[i])->tally.complete) || !search_offer(s))
+        if (!search_offer(s))
             break;
     }
     return error;
@@ -134,10 +133,10 @@ static bool show(struct search *s, void *ctx)
     return search_print(
         s, json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:I, s:o*, s:o*}", "mailbox", o->dn, "name",
                      conf_dn_leaf(o->dn), "display-name", conf_str(o, "display-name"), "address",
-                     conf_item(o, "addresses", 0), "entries", (json_int_t)row->tally.entries,
-                     "unread", (json_int_t)row->tally.unread, "octets",
-                     row->tally.with_octets ? json_integer(row->tally.octets) : NULL, "size-quota",
-                     quota ? json_integer(quota) : NULL));
+                     conf_item(o, "addresses", 0), "entries", (json_int_t)row->total.entries,
+                     "unread", (json_int_t)row->total.unread, "octets",
+                     mailboxes_of(s)->shows_sizes ? json_integer(row->total.octets) : NULL,
+                     "size-quota", quota ? json_integer(quota) : NULL));
 }
 
 /* ---- a page ---------------------------------------------------------------------------------- */
@@ -154,12 +153,12 @@ static bool rank(struct search *s, void *ctx)
 {
     struct mailboxes *m = mailboxes_of(s);
     struct ranked *row = ctx;
-    int64_t sort_value = row->tally.entries;
+    int64_t sort_value = row->total.entries;
 
     if (m->sort == BY_SIZE)
-        sort_value = row->tally.octets;
+        sort_value = row->total.octets;
     else if (m->sort == BY_UNREAD)
-        sort_value = row->tally.unread;
+        sort_value = row->total.unread;
     row->rank = rank_of(m, ((const struct conf_object *)row->row)->dn, sort_value);
     if (m->total >= 0)
         m->total++;
@@ -243,7 +242,7 @@ void control_mailbox_search(void *ctx, const struct admin_query *query, struct a
     m->ends_early = sort == BY_DN && !reversed && m->total < 0;
     m->counts = sort >= BY_ENTRIES || search_uses(s, ENTRIES) || search_uses(s, UNREAD) ||
                 search_uses(s, SIZE);
-    m->with_sizes = sort == BY_SIZE || search_uses(s, SIZE) || admin_query_flag(query, "sizes");
+    m->shows_sizes = sort == BY_SIZE || search_uses(s, SIZE) || admin_query_flag(query, "sizes");
     search_check(s, ranking_init(&m->ranking, limit, &s->task.arena));
     if (!cursor || !*cursor || read_cursor(m, cursor))
         search_answer(s);

@@ -6,9 +6,9 @@
 #include "conf/directory/index/gateway.h"
 #include "management/common/handlers.h"
 #include "management/common/task.h"
-#include "management/mailbox/entry_counts.h"
 #include "management/people/people.h"
 #include "management/tokens/tokens.h"
+#include "store/totals.h"
 
 enum { NAMED_AT_MOST = 1000, WORK_OF_MAPPING = 16 };
 
@@ -293,7 +293,6 @@ struct person_request {
     struct task task;
     struct people people;
     const struct conf_object *person;
-    struct entry_counts entries;
     json_t *json;
 };
 
@@ -339,28 +338,24 @@ static int describe(struct store *reader, struct person_request *q)
     return q->person->class_->id == CONF_MAILBOX ? add_tokens(reader, q) : X4_OK;
 }
 
-static int read_some(struct store *reader, void *ctx)
+static int read_person(struct store *reader, void *ctx)
 {
     struct person_request *q = ctx;
-    const int error = q->json ? X4_OK : describe(reader, q);
+    struct store_total total = {slice_str(q->person->dn)};
+    int error = q->json ? X4_OK : describe(reader, q);
 
-    if (error)
+    if (error || q->person->class_->id != CONF_MAILBOX)
         return error;
-    return q->entries.count ? entry_counts_read(&q->entries, reader) : X4_OK;
+    error = store_get_totals(reader, &total, 1);
+    json_object_set_new(q->json, "entries", json_integer(total.entries));
+    json_object_set_new(q->json, "unread", json_integer(total.unread));
+    return error;
 }
 
 static void answer(void *ctx)
 {
     struct person_request *q = ctx;
 
-    if (q->entries.complete < q->entries.count) {
-        task_read(q, read_some, answer);
-        return;
-    }
-    if (q->entries.count) {
-        json_object_set_new(q->json, "entries", json_integer(q->entries.tally[0].entries));
-        json_object_set_new(q->json, "unread", json_integer(q->entries.tally[0].unread));
-    }
     task_answer(q, json_incref(q->json));
 }
 
@@ -378,7 +373,5 @@ void control_person(void *ctx, const struct admin_query *query, struct admin_rep
         return;
     q->people = (struct people){task_directory(q), mta_wall(control_mta(ctx)), NAMED_AT_MOST};
     q->person = query->object;
-    if (q->person->class_->id == CONF_MAILBOX)
-        entry_counts_add(&q->entries, slice_str(q->person->dn));
-    task_read(q, read_some, answer);
+    task_read(q, read_person, answer);
 }

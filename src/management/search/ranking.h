@@ -19,7 +19,7 @@ struct rank {
 struct ranked {
     struct rank rank;
     const void *row;
-    struct store_tally tally; /* entry counts, if the row is a mailbox */
+    struct store_total total; /* if the row is a mailbox; zeros until it has been read */
 };
 
 struct ranking {

@@ -30,8 +30,6 @@ enum {
     SEARCH_WORK_OF_A_ROW = 4,
     SEARCH_OCTETS_PER_WORK = 16,   /* octets decoded or printed per unit */
     SEARCH_COPIED_PER_WORK = 1024, /* octets copied and checked per unit */
-    SEARCH_TALLIED_PER_WORK = 4,   /* mailbox entries counted per unit */
-    SEARCH_TALLIED_AT_ONCE = SEARCH_BATCH_WORK * SEARCH_TALLIED_PER_WORK,
 };
 enum { SEARCH_LOADED_AT_ONCE = 256 };
 

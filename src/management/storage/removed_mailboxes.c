@@ -11,7 +11,6 @@
 #include "management/common/task.h"
 #include "management/mailbox/cursor.h"
 #include "management/mailbox/dead_letters.h"
-#include "management/mailbox/entry_counts.h"
 #include "management/mailbox/mailbox.h"
 #include "management/object/object.h"
 #include "management/storage/prune.h"
@@ -19,11 +18,12 @@
 #include "store/inspect.h"
 #include "store/numbered.h"
 #include "store/shared.h"
+#include "store/totals.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { NAMES_AT_ONCE = ENTRY_COUNTS_MAX };
+enum { NAMES_AT_ONCE = 64 };
 _Static_assert((int)ORPHANS_NAME_MAX <= (int)LIMIT_ORADDR_TEXT,
                "the store takes the name of a system mailbox");
 
@@ -152,7 +152,8 @@ struct listing {
      * entries. */
     size_t seen;
     char names[NAMES_AT_ONCE][ORPHANS_NAME_MAX];
-    struct entry_counts entry_counts;
+    struct store_total totals[NAMES_AT_ONCE];
+    size_t count;
 };
 
 static void take_name(void *ctx, struct slice name)
@@ -163,28 +164,21 @@ static void take_name(void *ctx, struct slice name)
     snprintf(l->after, sizeof(l->after), "%.*s", SLICE_ARG(name));
     if (!former_dn(l->directory, l->after))
         return;
-    memcpy(l->names[l->entry_counts.count], l->after, sizeof(l->after));
-    entry_counts_add(&l->entry_counts, slice_str(l->names[l->entry_counts.count]));
-}
-
-static bool is_counted(const struct listing *l)
-{
-    return l->entry_counts.complete == l->entry_counts.count;
+    memcpy(l->names[l->count], l->after, sizeof(l->after));
+    l->totals[l->count].mailbox = slice_str(l->names[l->count]);
+    l->count++;
 }
 
 static int read_some(struct store *reader, void *ctx)
 {
     struct listing *l = ctx;
     char after[ORPHANS_NAME_MAX];
-    int error = X4_OK;
+    int error;
 
-    if (is_counted(l)) {
-        l->seen = 0;
-        l->entry_counts = (struct entry_counts){.count = 0};
-        memcpy(after, l->after, sizeof(after));
-        error = store_scan_mailboxes(reader, slice_str(after), NAMES_AT_ONCE, take_name, l);
-    }
-    return error ? error : entry_counts_read(&l->entry_counts, reader);
+    l->seen = l->count = 0;
+    memcpy(after, l->after, sizeof(after));
+    error = store_scan_mailboxes(reader, slice_str(after), NAMES_AT_ONCE, take_name, l);
+    return error ? error : store_get_totals(reader, l->totals, l->count);
 }
 
 static json_t *orphans_json(const struct listing *l, size_t i)
@@ -192,22 +186,20 @@ static json_t *orphans_json(const struct listing *l, size_t i)
     static const char in[] = ORPHANS_PREFIX "in ";
     const char *name = l->names[i];
     const bool has_revision = strncmp(name, in, strlen(in)) == 0;
-    const struct store_tally *tally = &l->entry_counts.tally[i];
+    const struct store_total *total = &l->totals[i];
 
-    return json_pack("{s:o, s:s, s:o*, s:I, s:I}", "id", control_id(tally->last), "mailbox",
+    return json_pack("{s:o, s:s, s:o*, s:I, s:I}", "id", control_id(total->last), "mailbox",
                      former_dn(l->directory, name), "revision",
                      has_revision ? json_integer(strtoll(name + strlen(in), NULL, 10)) : NULL,
-                     "entries", (json_int_t)tally->entries, "unread", (json_int_t)tally->unread);
+                     "entries", (json_int_t)total->entries, "unread", (json_int_t)total->unread);
 }
 
 static bool print_some(void *ctx, struct buf *out)
 {
     struct listing *l = ctx;
 
-    if (!is_counted(l))
-        return true;
-    for (size_t i = 0; i < l->entry_counts.count; i++) {
-        if (l->entry_counts.tally[i].entries)
+    for (size_t i = 0; i < l->count; i++) {
+        if (l->totals[i].entries)
             control_print(orphans_json(l, i), &l->task.any, out);
     }
     if (l->seen < NAMES_AT_ONCE)

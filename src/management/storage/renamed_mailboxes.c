@@ -23,18 +23,18 @@ struct late_deliveries {
 
     /* During a look the reading thread has the following. */
     struct directory *directory; /* which has the texts of the names */
-    struct buf counts;           /* struct store_count */
+    struct buf counts;           /* struct store_total */
     int64_t version;
 };
 
 static size_t name_count(const struct late_deliveries *late)
 {
-    return late->counts.len / sizeof(struct store_count);
+    return late->counts.len / sizeof(struct store_total);
 }
 
-static struct store_count *name_at(const struct late_deliveries *late, size_t i)
+static struct store_total *name_at(const struct late_deliveries *late, size_t i)
 {
-    return (struct store_count *)(void *)late->counts.p + i;
+    return (struct store_total *)(void *)late->counts.p + i;
 }
 
 static void end_look(void *ctx)
@@ -56,7 +56,7 @@ static void plan_next(struct late_deliveries *late, bool has_failed)
 static int count_entries(struct store *reader, void *ctx)
 {
     struct late_deliveries *late = ctx;
-    const int error = store_count_deliveries(reader, name_at(late, 0), name_count(late));
+    const int error = store_get_totals(reader, name_at(late, 0), name_count(late));
 
     return error ? error : store_directory_version(reader, &late->version);
 }
@@ -89,7 +89,7 @@ static void counted(void *ctx, int result)
 
 static void add_name(void *ctx, const char *dn, const struct conf_object *successor)
 {
-    const struct store_count count = {slice_str(dn), .enough = 1};
+    const struct store_total count = {slice_str(dn)};
 
     if (successor->class_->id == CONF_MAILBOX)
         buf_append(ctx, &count, sizeof(count));

@@ -5,7 +5,6 @@
  * check that those which it took for absent really are. */
 #include "mta/work/lookups_private.h"
 
-#include "base/json.h"
 #include "mta/work/work.h"
 #include "store/txn.h"
 
@@ -60,8 +59,10 @@ void mta_lookups_begin(struct mta_lookups *a)
         mta_digest_lookup(a, n)->is_relied_on = false;
     for (struct mta_fact_lookup *f = a->facts; f; f = f->next) {
         f->is_guessed = false;
-        if (f->kind == MTA_LOOKUP_COUNT)
-            f->u.count.added = 0;
+        if (f->kind == MTA_LOOKUP_TOTAL) {
+            f->u.total.added_entries = f->u.total.added_octets = 0;
+            f->u.total.quota = STORE_NO_QUOTA;
+        }
     }
 }
 
@@ -205,16 +206,24 @@ static int compare(const void *left, const void *right)
     return memcmp(a->key.p, b->key.p, a->key.len);
 }
 
-/* NULL: out of memory. */
-static struct mta_fact_lookup *fact_of(struct mta_lookups *a, enum mta_fact_kind kind,
-                                       struct slice key)
+static struct mta_fact_lookup *find_fact(struct mta_lookups *a, enum mta_fact_kind kind,
+                                         struct slice key)
 {
     struct mta_fact_lookup **found =
         tfind(&(struct mta_fact_lookup){.key = key, .kind = kind}, &a->fact_tree, compare);
-    struct mta_fact_lookup *f = found ? *found : arena_alloc(&a->arena, sizeof(*f));
 
-    if (found)
+    return found ? *found : NULL;
+}
+
+/* Finds or adds a fact. NULL: out of memory. */
+static struct mta_fact_lookup *fact_of(struct mta_lookups *a, enum mta_fact_kind kind,
+                                       struct slice key)
+{
+    struct mta_fact_lookup *f = find_fact(a, kind, key);
+
+    if (f)
         return f;
+    f = arena_alloc(&a->arena, sizeof(*f));
     if (f) {
         f->key = arena_dup(&a->arena, key);
         f->kind = kind;
@@ -226,70 +235,36 @@ static struct mta_fact_lookup *fact_of(struct mta_lookups *a, enum mta_fact_kind
     return NULL;
 }
 
-bool mta_lookup_is_full(struct mta_lookups *a, const char *mailbox, int64_t quota)
+bool mta_lookup_is_full(struct mta_lookups *a, const char *mailbox, struct store_quota quota)
 {
-    struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
+    struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_TOTAL, slice_str(mailbox));
 
     if (!f)
         return false;
-    f->is_fetched &= quota <= f->u.count.quota; /* the store counts only up to the quota */
-    f->u.count.quota = quota;
-    if (f->u.count.stored + f->u.count.added >= quota)
+    f->u.total.quota = quota;
+    if (store_is_full(quota, f->u.total.entries + f->u.total.added_entries,
+                      f->u.total.octets + f->u.total.added_octets))
         return true;
     f->is_guessed = !f->is_fetched;
     return false;
 }
 
-static bool has_cached_free_space(const json_t *cached, json_int_t revision, json_int_t now)
+struct store_quota mta_lookups_add_entry(struct mta_lookups *a, const char *mailbox,
+                                         bool is_limited, uint64_t len)
 {
-    return x4_json_int(cached, "room") > 0 && x4_json_int(cached, "revision") == revision &&
-           now < x4_json_int(cached, "until");
-}
+    /* An entry without limits still counts towards a quota that is looked up later. */
+    struct mta_fact_lookup *f = is_limited ? find_fact(a, MTA_LOOKUP_TOTAL, slice_str(mailbox))
+                                           : fact_of(a, MTA_LOOKUP_TOTAL, slice_str(mailbox));
 
-/* Summing a large mailbox is slow, so its free space is cached for a time proportional to its
- * number of entries. Other nodes also deliver to the mailbox, so this node recomputes the sum after
- * using a fraction of that space. A rejection is always based on a fresh sum, because entries may
- * have been deleted. */
-bool mta_lookup_is_oversize(struct mta_lookups *a, const char *mailbox, int64_t most)
-{
-    enum { LARGE = 1000, ENTRIES_PER_MS = 10, SHARE = 4 };
-    struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
-    json_t **sizes = &a->mta->works->sizes;
-    const json_int_t revision = directory_revision(mta_directory(a->mta));
-    const json_int_t now = mta_now(a->mta);
-    json_int_t room;
-
-    if (!f || has_cached_free_space(json_object_get(*sizes, mailbox), revision, now))
-        return false;
-    if (!f->u.count.with_octets)
-        f->is_fetched = false;
-    f->u.count.with_octets = true;
-    f->is_guessed = !f->is_fetched;
-    room = most - f->u.count.octets;
-    if (f->is_fetched && f->u.count.stored >= LARGE) {
-        const json_int_t until = now + f->u.count.stored / ENTRIES_PER_MS;
-
-        if (!*sizes)
-            *sizes = json_object();
-        json_object_set_new(*sizes, mailbox,
-                            json_pack("{s:I, s:I, s:I}", "room", room / SHARE, "until", until,
-                                      "revision", revision));
-    }
-    return room <= 0;
-}
-
-void mta_lookups_add_entry(struct mta_lookups *a, const char *mailbox, bool is_limited,
-                           uint64_t len)
-{
-    struct mta_fact_lookup *f = fact_of(a, MTA_LOOKUP_COUNT, slice_str(mailbox));
-    json_t *room = json_object_get(json_object_get(a->mta->works->sizes, mailbox), "room");
-
-    json_integer_set(room, json_integer_value(room) - (json_int_t)len);
     if (!f)
-        return;
-    f->u.count.added++;
-    if (is_limited && !f->u.count.with_octets)
+        return STORE_NO_QUOTA;
+    f->u.total.added_entries++;
+    f->u.total.added_octets += (int64_t)len;
+    if (!is_limited)
+        return STORE_NO_QUOTA;
+    if (!f->u.total.quota.octets || !store_lacks_totals(a->mta->store)) /* Needed beside 0.8. */
         f->is_guessed = false;
+    return f->u.total.quota;
 }
 
 struct slice mta_lookup_note(struct mta_lookups *a, const struct store_note_range *range)

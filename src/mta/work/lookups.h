@@ -13,6 +13,7 @@
 #include "mta/core/core.h"
 #include "mta/core/digest.h"
 #include "mts/report.h"
+#include "store/totals.h"
 
 struct mta_fact_lookup;
 
@@ -101,14 +102,12 @@ void mta_lookups_write(struct mta_lookups *lookups, struct store_txn *txn);
 
 /* Returns true if the mailbox has reached its quota, including the entries that this decision
  * adds. */
-bool mta_lookup_is_full(struct mta_lookups *lookups, const char *mailbox, int64_t quota);
-/* Returns true if the contents of the mailbox total at least `most` octets. The commit does not
- * verify this result. */
-bool mta_lookup_is_oversize(struct mta_lookups *lookups, const char *mailbox, int64_t most);
-/* Counts an entry that the decision adds. If is_limited, the commit checks the quota for it, so the
- * count need not be fetched. */
-void mta_lookups_add_entry(struct mta_lookups *lookups, const char *mailbox, bool is_limited,
-                           uint64_t len);
+bool mta_lookup_is_full(struct mta_lookups *lookups, const char *mailbox, struct store_quota quota);
+/* Counts an entry that the decision adds, and returns the quota that the commit must check for it,
+ * so that the totals need not be fetched. If is_limited, that is the quota that this round has
+ * passed to mta_lookup_is_full(). */
+struct store_quota mta_lookups_add_entry(struct mta_lookups *lookups, const char *mailbox,
+                                         bool is_limited, uint64_t len);
 /* Returns the JSON of the first note in a range, or an absent slice if there is none. The range
  * must have both a first and a last key. */
 struct slice mta_lookup_note(struct mta_lookups *lookups, const struct store_note_range *range);

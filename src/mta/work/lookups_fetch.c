@@ -109,36 +109,24 @@ static void list_facts(struct batch *b, enum mta_fact_kind kind, struct buf *out
     }
 }
 
-/* A mailbox's size is computed only once for consecutive messages to the same mailbox. */
-static bool repeats_sum(const struct wanted_fact *q, size_t n)
+static int read_totals(struct store *reader, struct wanted_fact *q, size_t count)
 {
-    return n && q[n - 1].fact->u.count.with_octets && slice_eq(q[n].fact->key, q[n - 1].fact->key);
-}
-
-static int read_counts(struct store *reader, struct wanted_fact *q, size_t count)
-{
-    struct store_count *counts = calloc(count, sizeof(*counts));
+    struct store_total *totals = calloc(count, sizeof(*totals));
     int error;
 
-    if (!counts)
+    if (!totals)
         return X4_ENOMEM;
-    for (size_t n = 0; n < count; n++) {
-        const bool sums = q[n].fact->u.count.with_octets && !repeats_sum(q, n);
-
-        counts[n] = (struct store_count){
-            q[n].fact->key, sums ? INT64_MAX : q[n].fact->u.count.quota, .with_octets = sums};
-    }
-    error = store_count_deliveries(reader, counts, count);
+    for (size_t n = 0; n < count; n++)
+        totals[n].mailbox = q[n].fact->key;
+    error = store_get_totals(reader, totals, count);
     for (size_t n = 0; n < count && !error; n++) {
-        if (repeats_sum(q, n))
-            counts[n] = counts[n - 1];
-        if (q[n].fact->u.count.stored != counts[n].entries ||
-            q[n].fact->u.count.octets != counts[n].octets)
+        if (q[n].fact->u.total.entries != totals[n].entries ||
+            q[n].fact->u.total.octets != totals[n].octets)
             q[n].owner->found_new = true;
-        q[n].fact->u.count.stored = counts[n].entries;
-        q[n].fact->u.count.octets = counts[n].octets;
+        q[n].fact->u.total.entries = totals[n].entries;
+        q[n].fact->u.total.octets = totals[n].octets;
     }
-    free(counts);
+    free(totals);
     return error;
 }
 
@@ -204,7 +192,7 @@ static int read_tracks(struct store *reader, struct wanted_fact *q, size_t count
 static int read_facts(struct batch *b, enum mta_fact_kind kind)
 {
     static int (*const read[])(struct store *, struct wanted_fact *,
-                               size_t) = {[MTA_LOOKUP_COUNT] = read_counts,
+                               size_t) = {[MTA_LOOKUP_TOTAL] = read_totals,
                                           [MTA_LOOKUP_NOTE] = read_notes,
                                           [MTA_LOOKUP_TRACK] = read_tracks};
     struct wanted_fact *facts_wanted;
@@ -244,7 +232,7 @@ static void read_for_mail(void *batch)
     struct batch *b = batch;
 
     b->result = read_digests(b);
-    for (int kind = MTA_LOOKUP_COUNT; kind <= MTA_LOOKUP_TRACK && !b->result; kind++)
+    for (int kind = MTA_LOOKUP_TOTAL; kind <= MTA_LOOKUP_TRACK && !b->result; kind++)
         b->result = read_facts(b, (enum mta_fact_kind)kind);
 }
 

@@ -17,7 +17,7 @@ struct mta_digest_lookup {
     int64_t until_ms;
 };
 
-enum mta_fact_kind { MTA_LOOKUP_COUNT, MTA_LOOKUP_NOTE, MTA_LOOKUP_TRACK };
+enum mta_fact_kind { MTA_LOOKUP_TOTAL, MTA_LOOKUP_NOTE, MTA_LOOKUP_TRACK };
 
 struct mta_fact_lookup {
     struct slice key; /* a mailbox, the text of a range of notes, or an MTS identifier */
@@ -27,11 +27,10 @@ struct mta_fact_lookup {
     bool is_guessed; /* assumed by the current decision, and not verified by its commit */
     union {
         struct {
-            int64_t quota, stored;
-            int64_t added; /* entries added by the current decision */
-            bool with_octets;
-            int64_t octets;
-        } count;
+            int64_t entries, octets;             /* in the store */
+            int64_t added_entries, added_octets; /* by the current decision */
+            struct store_quota quota;
+        } total;
         struct {
             struct store_note_range range;
             struct slice json;

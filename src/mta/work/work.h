@@ -31,8 +31,6 @@ struct mta_works {
     struct list confirmed_events;     /* see decision.c */
     struct mta_lookup_lanes *lanes;   /* see lookups.h */
     struct mta_serializer serializer; /* see serialize.h */
-    /* cached free space per mailbox (mta_lookup_is_oversize()), or NULL */
-    json_t *sizes;
     size_t loaded_octets; /* envelope octets loaded in the current batch */
 
     /* recent spoofed-sender warnings; see decide/borrowed_names.c */

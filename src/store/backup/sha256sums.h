@@ -27,5 +27,5 @@ bool backup_sums_line(struct backup_sums *sums, int file, const char *name,
                       char line[BACKUP_SUM_LINE]);
 
 /* Each tar header of a backup that ends with checksums has this mark. So a backup whose checksums
- * have been cut off is not mistaken for a backup of release 0.2, which never had any. */
+ * have been cut off is not mistaken for an old backup that never had any. */
 #define TAR_MARK "summed"

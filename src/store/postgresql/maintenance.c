@@ -214,9 +214,9 @@ static int run_round(struct engine_pg *e, struct progress *progress, int64_t *mo
     if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
         rc = truncate_sparse_tables(e, &progress->sparse);
     if (!rc)
-        rc = pg_widen_key_of_nodes(&e->maintenance.conn);
-    if (!rc)
         rc = pg_upgrade(&e->maintenance.conn, &pg_schema);
+    if (!rc)
+        rc = pg_recount_if_requested(&e->maintenance.conn);
     /* This is skipped while an old snapshot keeps dead rows, because finding the oldest item would
      * then read all items that were sent since. */
     if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))

@@ -2,7 +2,7 @@
 /* Stores and verifies the checksums (store/checksum.h) in the SQLite store. Neither SQLite nor most
  * file systems notice when data has changed on the disk, and a hole in a file reads as zeros. So
  * each envelope and each chunk has a checksum, which every read verifies. An object's sums are one
- * row of the table `sums`; objects of release 0.2 and earlier have none. When the store is opened,
+ * row of the table `sums`; an old object may have none. When the store is opened,
  * this file also finds and marks the contents that were cut off a truncated file. */
 #include "store/sqlite/sqlite.h"
 

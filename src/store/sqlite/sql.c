@@ -4,6 +4,7 @@
 #include "store/arrivals.h"
 #include "store/checksum.h"
 #include "store/numbered.h"
+#include "store/totals.h"
 
 #include <stddef.h>
 
@@ -51,6 +52,32 @@
      "CREATE INDEX ms_entries_by_status ON ms_entries (mailbox, status, number, parent);"          \
      "CREATE INDEX ms_entries_by_time ON ms_entries (mailbox, created_ms, number)")
 
+/* clang-format off */
+#define LENGTH_OF(row) "(SELECT content_len FROM objects WHERE id = " row ".object_id)"
+#define ADD_NEW_ROW                                                                                \
+    " INSERT INTO totals VALUES (new.mailbox, 1, new.seen = 0, COALESCE(" LENGTH_OF("new") ", 0))" \
+    " ON CONFLICT (mailbox) DO UPDATE SET entries = entries + 1,"                                  \
+    " unread = unread + excluded.unread, octets = octets + excluded.octets;"
+/* If damage has destroyed the object, its length is unknown, and the others are added up again. */
+#define SUBTRACT_OLD_ROW                                                                           \
+    " UPDATE totals SET entries = entries - 1, unread = unread - (old.seen = 0),"                  \
+    " octets = COALESCE(octets - " LENGTH_OF("old") ", (SELECT SUM(" LENGTH_OF("d") ")"            \
+    "  FROM deliveries AS d WHERE mailbox = old.mailbox), 0) WHERE mailbox = old.mailbox;"         \
+    " DELETE FROM totals WHERE mailbox = old.mailbox"                                              \
+    " AND NOT EXISTS (SELECT 1 FROM deliveries WHERE mailbox = old.mailbox);"
+#define TOTALS                                                                                     \
+    ("CREATE TABLE totals (mailbox TEXT NOT NULL PRIMARY KEY, entries BIGINT NOT NULL,"            \
+     " unread BIGINT NOT NULL, octets BIGINT NOT NULL) WITHOUT ROWID;"                             \
+     "CREATE TRIGGER totals_insert AFTER INSERT ON deliveries BEGIN" ADD_NEW_ROW " END;"           \
+     "CREATE TRIGGER totals_delete AFTER DELETE ON deliveries BEGIN" SUBTRACT_OLD_ROW " END;"      \
+     "CREATE TRIGGER totals_update AFTER UPDATE ON deliveries BEGIN" ADD_NEW_ROW SUBTRACT_OLD_ROW " END;" \
+     "CREATE TRIGGER totals_resize AFTER UPDATE ON objects WHEN new.content_len <> old.content_len" \
+     " BEGIN UPDATE totals SET octets = octets + (new.content_len - old.content_len) * d.n FROM"   \
+     " (SELECT mailbox, COUNT(*) AS n FROM deliveries WHERE object_id = new.id GROUP BY 1) AS d"   \
+     " WHERE totals.mailbox = d.mailbox; END")
+#define RECOUNT "DELETE FROM totals; INSERT INTO totals " SQL_SUM_BY_MAILBOX(SQL_SHARES("deliveries"))
+/* clang-format on */
+
 /* objects: one row per APDU; content is there when it fits one chunk, and comes last, so that
  *     reading the other columns does not touch it.
  * places: longer contents, which lie in the file "contents", see store/disk/contents.h. The
@@ -61,6 +88,7 @@
  *     without touching envelopes. Nothing reads rank, but dropping it would rewrite every row.
  * sums: the checksums of an object under its id, and those of a partial under the negative one.
  * ms_counters, ms_entries: see store/numbered.h.
+ * totals: see store/totals.h. Triggers keep a row for each mailbox that has entries.
  * track, events: numbered in the order in which they were put. */
 const char *const sql_schema[] = {
     "CREATE TABLE meta (name TEXT NOT NULL PRIMARY KEY, value BIGINT NOT NULL)",
@@ -97,6 +125,7 @@ const char *const sql_schema[] = {
     FRAMES,
     MESSAGE_STORE,
     SUMS,
+    TOTALS,
     /* epoch: see store_new_id(); fence: counts recoveries after I/O errors */
     "INSERT INTO meta (name, value) VALUES ('epoch', 0), ('fence', 0)",
     NULL,
@@ -140,8 +169,10 @@ const char sql_view_of_sums[] =
     "PRAGMA query_only = OFF; CREATE TEMP VIEW sums (id, list) AS " SUMS_IN_NOTES
     "; PRAGMA query_only = ON";
 
+static const char *const from_7[] = {TOTALS, (RECOUNT), NULL};
+
 const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {
-    [2] = from_2, [3] = from_3, [4] = from_4, [5] = from_5, [6] = from_6};
+    [2] = from_2, [3] = from_3, [4] = from_4, [5] = from_5, [6] = from_6, [7] = from_7};
 
 /* ---- statements, and their fragments ----------------------------------------------------------
  */
@@ -197,7 +228,7 @@ const char *const sql_text[SQL_COUNT] = {
     " WHERE id IN (SELECT id FROM contradicted); DROP TABLE contradicted;"
 
 const char sql_rebuild_indexes[] = REBUILD("items", ITEM_CONFIRMED)
-    REBUILD("deliveries", OBJECT_CONFIRMED " AND " MAILBOX_CONFIRMED);
+    REBUILD("deliveries", OBJECT_CONFIRMED " AND " MAILBOX_CONFIRMED) RECOUNT;
 
 /* ---- checks ---------------------------------------------------------------------------------- */
 
@@ -232,4 +263,5 @@ const struct sql_check sql_checks[SQL_CHECKS] = {
      "SELECT delivery_id FROM ms_entries AS e WHERE NOT EXISTS"
      " (SELECT 1 FROM deliveries WHERE id = e.delivery_id AND mailbox = e.mailbox) LIMIT 1",
      .since = 6},
+    {"wrong totals of mailbox", SQL_MISCOUNTS("totals") " LIMIT 1", .since = 8},
 };

@@ -5,7 +5,7 @@
 #pragma once
 
 enum {
-    SQL_SCHEMA_VERSION = 7,
+    SQL_SCHEMA_VERSION = 8,
     SQL_OLDEST_VERSION = 2,
     SQL_PARTIALS_VERSION = 5,
     SQL_SUMS_VERSION = 7,
@@ -35,5 +35,5 @@ struct sql_check {
     const char *statement;
     int since; /* the version of the schema that has its tables */
 };
-enum { SQL_CHECKS = 11 };
+enum { SQL_CHECKS = 12 };
 extern const struct sql_check sql_checks[SQL_CHECKS];

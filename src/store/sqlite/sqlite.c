@@ -300,7 +300,6 @@ static void engine_close(struct engine **engine)
     log_vfs_free(&e->log);
     lock_release(&e->lock);
     path_watch_free(&e->directory);
-    quota_forget(&e->quotas);
     checksummer_free(&e->checksummer);
     buf_free(&e->swept);
     free(e->chunk);
@@ -474,7 +473,6 @@ static int engine_commit(struct engine *engine)
 
         contents_commit(&e->contents, readers / READERS_IDLE_ONCE, readers % READERS_IDLE_ONCE > 0);
         e->adopted = false;
-        quota_end_transaction(&e->quotas, true);
     }
     return rc;
 }
@@ -485,7 +483,6 @@ static void engine_rollback(struct engine *engine)
 
     conn_rollback(&e->writer);
     contents_rollback(&e->contents);
-    quota_end_transaction(&e->quotas, false);
     e->numbers_known = false;
     e->adopted = false;
     e->backup = NULL;
@@ -554,7 +551,7 @@ const struct engine_ops engine_sqlite = {
     .read_together = sqlite_read_together,
     .get_partial = sqlite_get_partial,
     .read_partial = sqlite_read_partial,
-    .tally_deliveries = sqlite_tally_deliveries,
+    .get_total = sqlite_get_total,
     .scan = sqlite_scan,
     .find_unnumbered = sqlite_find_unnumbered,
     .count_numbered = sqlite_count_numbered,

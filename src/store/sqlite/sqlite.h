@@ -16,12 +16,6 @@
 #include "store/sqlite/sqlite_conn.h"
 #include "store/sqlite/wal_audit.h"
 
-/* See quota.c. */
-struct quotas {
-    void *fills;  /* a tree of the mailboxes that have been counted */
-    bool counted; /* one has been in this transaction */
-};
-
 enum {
     SQL_PAGE_OCTETS = 4096,
     /* The free pages that one trunk of SQLite's freelist can list take at most so much space. */
@@ -82,8 +76,7 @@ struct engine_sqlite {
     bool adopted;  /* the transaction has assigned blocks to objects or partials */
     bool expiring; /* the last part of the expiry was full: there may be more */
     struct op_expire expire;
-    struct buf swept; /* the last digest that this expiry has looked at */
-    struct quotas quotas;
+    struct buf swept;      /* the last digest that this expiry has looked at */
     bool indexes_wrong;    /* an operation has failed over them: the next begin rebuilds them */
     bool may_have_orphans; /* since then: objects to which only a damaged row referred */
     int wal_pages;         /* length of the write-ahead log at the last commit */
@@ -126,13 +119,6 @@ int index_repair_note_failure(struct engine_sqlite *e, const struct op *op, int 
 int index_repair_rebuild(struct engine_sqlite *e);
 /* After an item or delivery of this object has been deleted. */
 int index_repair_settle_delete(struct engine_sqlite *e, int64_t object_id);
-
-/* ---- quota.c: how full mailboxes are */
-/* X4_EEXIST: the mailbox has no place for it. */
-int quota_check(struct engine_sqlite *e, const struct op_addition *addition);
-void quota_note_delivery(struct quotas *quotas, struct slice mailbox);
-void quota_forget(struct quotas *quotas);
-void quota_end_transaction(struct quotas *quotas, bool stored);
 
 /* ---- wal.c: the write-ahead log */
 /* Before SQLite opens the log: deals with damage to what was durable. */
@@ -260,7 +246,7 @@ int sqlite_scan_arrivals(struct conn *c, struct scan *scan);
 int sqlite_scan(struct engine *engine, struct scan *scan);
 int sqlite_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
 void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *ctx);
-int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
+int sqlite_get_total(struct engine *engine, struct store_total *total);
 int sqlite_check(struct engine *engine, char *text, size_t size);
 int64_t sqlite_free_space(struct engine *engine);
 int64_t sqlite_capacity(struct engine *engine);

@@ -147,16 +147,15 @@ int sqlite_scan(struct engine *engine, struct scan *s)
     }
 }
 
-int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
+int sqlite_get_total(struct engine *engine, struct store_total *total)
 {
-    struct query q = QUERY(reader_of(engine), SQL_TALLY_DELIVERIES, AS_TEXT(mailbox),
-                           AS_INT(out->last), AS_INT(out->with_octets), AS_INT(STORE_TALLY_STEP));
+    struct query q = QUERY(reader_of(engine), SQL_GET_TOTAL, AS_TEXT(total->mailbox));
 
     if (query_row(&q)) {
-        out->entries += query_get_int(&q, 0);
-        out->unread += query_get_int(&q, 1);
-        out->last = query_get_int(&q, 2);
-        out->octets += query_get_int(&q, 3);
+        total->entries = query_get_int(&q, 0);
+        total->unread = query_get_int(&q, 1);
+        total->octets = query_get_int(&q, 2);
+        total->last = query_get_int(&q, 3);
     }
     return query_end(&q);
 }

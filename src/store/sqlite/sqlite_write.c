@@ -56,16 +56,31 @@ static int put_delivery(struct engine_sqlite *e, const struct store_delivery *d)
     int rc = query_run(QUERY(&e->writer, SQL_PUT_DELIVERY, AS_INT(d->id), AS_INT(d->object_id),
                              AS_COLUMNS(&record_delivery, d)));
 
-    quota_note_delivery(&e->quotas, d->mailbox);
     if (!rc && conn_changes(&e->writer) == 0)
         rc = conn_refuse(&e->writer, X4_ENOTFOUND,
                          "delivery refers to a missing object:", d->object_id);
     return rc;
 }
 
+static int check_quota(struct conn *c, const struct op_addition *a)
+{
+    struct query q;
+    bool is_full;
+    int rc;
+
+    if (!store_is_limited(a->quota))
+        return X4_OK;
+    q = QUERY(c, SQL_GET_USAGE, AS_TEXT(a->row.mailbox));
+    is_full = query_row(&q) && store_is_full(a->quota, query_get_int(&q, 0), query_get_int(&q, 1));
+    rc = query_end(&q);
+    if (rc || !is_full)
+        return rc;
+    return conn_refuse(c, X4_EEXIST, "a mailbox is full: object", a->row.object_id);
+}
+
 static int add_delivery(struct engine_sqlite *e, const struct op_addition *addition)
 {
-    const int rc = quota_check(e, addition);
+    const int rc = check_quota(&e->writer, addition);
 
     return rc ? rc : put_delivery(e, &addition->row);
 }
@@ -85,7 +100,6 @@ static int move_deliveries(struct engine_sqlite *e, const struct op_move *move)
     if (rc) /* Each new mailbox comes here, and an update of nothing costs many lookups' time. */
         return rc == X4_ENOTFOUND ? X4_OK : rc;
     rc = query_run(QUERY(c, SQL_MOVE_DELIVERIES, AS_TEXT(move->to), AS_TEXT(move->from)));
-    quota_forget(&e->quotas);
     return rc || conn_changes(c) == 0 ? rc : numbered_follow_move(c, move);
 }
 
@@ -269,7 +283,7 @@ int sqlite_test(struct engine *engine, const struct op *op)
     case OP_PUT_DIGEST:
         return op->u.digest.claim ? check_absent(&e->writer, op->u.digest.digest) : X4_OK;
     case OP_EXPECT_ABSENT: return expect_absent(e, op);
-    case OP_ADD_DELIVERY: return quota_check(e, &op->u.addition);
+    case OP_ADD_DELIVERY: return check_quota(&e->writer, &op->u.addition);
     default: return X4_OK;
     }
 }

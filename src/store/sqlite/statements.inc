@@ -197,14 +197,9 @@ STATEMENT(SQL_SCAN_ITEMS,
 STATEMENT(SQL_HAS_DIGEST, "SELECT 1 FROM digests WHERE digest = $1")
 STATEMENT(SQL_SCAN_DELIVERIES, DELIVERIES_OF_MAILBOX " AND id > $2 ORDER BY id")
 STATEMENT(SQL_SCAN_DELIVERIES_BEFORE, DELIVERIES_OF_MAILBOX " AND id < $2 ORDER BY id DESC")
-STATEMENT(SQL_TALLY_DELIVERIES, "SELECT entries, (SELECT COUNT(*) FROM deliveries"
-    " WHERE mailbox = $1 AND seen = 0 AND id > $2 AND id <= newest), newest,"
-    " CASE WHEN $3 THEN (SELECT SUM((SELECT content_len FROM objects WHERE id = object_id))"
-    " FROM deliveries WHERE mailbox = $1 AND id > $2 AND id <= newest) END"
-    " FROM (SELECT COUNT(*) AS entries, COALESCE(MAX(id), $2) AS newest FROM (SELECT id"
-    " FROM deliveries WHERE mailbox = $1 AND id > $2 ORDER BY id LIMIT $4) AS ids) AS portion")
-STATEMENT(SQL_COUNT_DELIVERIES,
-    "SELECT COUNT(*) FROM (SELECT 1 FROM deliveries WHERE mailbox = $1 LIMIT $2) AS some")
+STATEMENT(SQL_GET_TOTAL, "SELECT entries, unread, octets,"
+    " (SELECT MAX(id) FROM deliveries WHERE mailbox = $1) FROM totals WHERE mailbox = $1")
+STATEMENT(SQL_GET_USAGE, "SELECT entries, octets FROM totals WHERE mailbox = $1")
 STATEMENT(SQL_GET_DELIVERY, DELIVERIES_WITH(MAILBOX_CONFIRMED) " WHERE id = $1")
 STATEMENT(SQL_SCAN_TRACK,
     "SELECT id, {track} FROM track WHERE " LOCAL_ID " = $1 AND id > $2 ORDER BY id")

@@ -303,9 +303,9 @@ static void shelve_mingled(struct bench *b, size_t count, enum mta_entry_change 
 
 static int64_t entries_of(struct bench *b, const char *mailbox)
 {
-    struct store_count count = {slice_str(mailbox), 2 * THOUSANDS};
+    struct store_total count = {slice_str(mailbox)};
 
-    assert_int_equal(store_count_deliveries(b->store, &count, 1), X4_OK);
+    assert_int_equal(store_get_totals(b->store, &count, 1), X4_OK);
     return count.entries;
 }
 

@@ -107,6 +107,8 @@ void hand_over(struct world *w, struct message *m, int number)
         put_chunks(w, m, txn);
     store_put_object(txn, &object);
     store_put_item(txn, &item);
+    /* The store's check then covers the totals of a mailbox. */
+    store_put_delivery(txn, &(struct store_delivery){item.id, m->id, SLICE_LIT("/cn=box")});
     if (m->reported)
         put_report(w, &object, txn);
     store_commit(&txn, keep_result, &m->put);
@@ -118,6 +120,7 @@ void take_away(struct world *w, struct message *m)
 
     m->deleting = true;
     store_delete_item(txn, m->id + 1, m->id);
+    store_delete_delivery(txn, m->id + 1, m->id);
     store_commit(&txn, keep_result, &m->deleted);
 }
 

@@ -81,6 +81,12 @@ void assert_slice(struct slice s, const char *text);
 void assert_content(struct fixture *f, int64_t object_id, const char *text);
 void assert_sound(struct fixture *f);
 
+/* Statements that undo the step of the schema that adds the totals of mailboxes. */
+#define SQLITE_WITHOUT_TOTALS                                                                      \
+    "DROP TRIGGER totals_insert; DROP TRIGGER totals_delete; DROP TRIGGER totals_update;"          \
+    "DROP TRIGGER totals_resize; DROP TABLE totals;"
+#define POSTGRESQL_WITHOUT_TOTALS "DROP FUNCTION add_to_totals CASCADE; DROP TABLE totals;"
+
 /* A table of cases, run with every engine, with and without a thread. */
 int fixture_setup(void **state);
 int fixture_teardown(void **state);

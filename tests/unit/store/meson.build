@@ -12,7 +12,7 @@ foreach name : ['kv', 'commit_delay', 'store_columns', 'store_content', 'store_q
                 'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
                 'store_fetch', 'store_shared', 'store_sums', 'store_lookup', 'store_batch',
-                'store_numbered', 'store_watch']
+                'store_numbered', 'store_totals', 'store_watch']
   store_tests += {name: executable('test_' + name, 'test_' + name + '.c',
     dependencies: [dep_store_test], c_args: '-DRELEASED_STORE="' + released_store + '"')}
   has_threads = name in ['store_threads', 'store_writer', 'store_fetch']
@@ -31,7 +31,7 @@ foreach name : ['test_store_numbers', 'test_store_cost']
   on_server += executable(name, name + '.c', dependencies: [dep_store_test])
 endforeach
 foreach name : ['columns', 'content', 'sums', 'queue', 'tables', 'lookup', 'batch', 'txn', 'model', 'kill',
-                'numbered']
+                'numbered', 'totals']
   on_server += store_tests['store_' + name]
 endforeach
 test('store-postgresql', find_program('with-postgresql'), args: on_server, suite: 'postgresql',

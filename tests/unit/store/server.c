@@ -33,10 +33,11 @@ void server_new_store(struct store_params *params)
     /* Much quicker than making the tables again. */
     server_sql("DO $$DECLARE statement TEXT; BEGIN FOR statement IN SELECT CASE"
                " WHEN relname = 'meta' THEN 'UPDATE meta SET value = 0 WHERE name <> ''schema'';"
-               " DELETE FROM meta WHERE name ~ ''^(original|branch|unconfirmed)'''"
+               " DELETE FROM meta WHERE name ~ ''^(original|branch|unconfirmed|recount)'''"
                " WHEN relkind = 'r' THEN 'DELETE FROM ' || relname"
                " ELSE format('SELECT setval(%L, 1, FALSE)', relname) END FROM pg_class"
                " WHERE relnamespace = to_regnamespace('x400') AND relkind IN ('r', 'S')"
+               " ORDER BY relname = 'totals'" /* last, because triggers write to it */
                " LOOP EXECUTE statement; END LOOP; END$$");
     params->engine = database_postgresql.engine;
     params->directory = server_address();

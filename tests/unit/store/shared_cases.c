@@ -307,7 +307,7 @@ static void only_the_first_decision_counts(void **state)
     (void)state;
     assert_int_equal(put_message(a, 1, 2, "x"), X4_OK);
     COMMIT_OK(a, store_put_delivery(txn, &delivery));
-    COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &delivery, 1));
+    COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &delivery, (struct store_quota){1}));
     COMMIT_OK(b, store_set_item(txn, &item));
     COMMIT_OK(b, store_end_item(txn, 2, 1));
     COMMIT_FAILS(a, X4_ENOTFOUND, store_end_item(txn, 2, 1));
@@ -325,12 +325,19 @@ static void only_the_first_decision_counts(void **state)
 
 static const struct store_delivery letter = {0, 1, .mailbox = {(const uint8_t *)"/cn=box", 7}};
 
-static struct store_tally tally_of(struct slice mailbox)
+static struct store_total total_of(struct slice mailbox)
 {
-    struct store_tally tally;
+    struct store_total total;
 
-    assert_int_equal(store_tally_deliveries(a->store, mailbox, &tally), X4_OK);
-    return tally;
+    assert_int_equal(store_get_total(a->store, mailbox, &total), X4_OK);
+    return total;
+}
+
+static bool count_delivery(void *count, const struct store_delivery *delivery)
+{
+    (void)delivery;
+    ++*(int64_t *)count;
+    return true;
 }
 
 static void deliveries_are_numbered_in_the_order_of_commits(void **state)
@@ -338,26 +345,25 @@ static void deliveries_are_numbered_in_the_order_of_commits(void **state)
     const struct store_delivery slip = {0, 1, .mailbox = SLICE_LIT("(slips)")};
     const struct store_delivery copy = {0, 1, .mailbox = SLICE_LIT("(copies)")};
     struct store_txn *slow = store_begin(a->store);
-    int64_t seen;
+    int64_t seen, later = 0;
 
     (void)state;
     assert_int_equal(put_message(a, 1, 2, "x"), X4_OK);
     for (int i = 0; i < 1500; i++) { /* more than one statement takes */
-        store_deliver(slow, &letter, 0);
+        store_deliver(slow, &letter, STORE_NO_QUOTA);
         store_attach(slow, &slip);
         store_deliver_unordered(slow, &copy);
     }
-    COMMIT_OK(b, store_deliver(txn, &letter, 0); store_deliver_unordered(txn, &copy));
-    seen = tally_of(letter.mailbox).last;
+    COMMIT_OK(b, store_deliver(txn, &letter, STORE_NO_QUOTA); store_deliver_unordered(txn, &copy));
+    seen = total_of(letter.mailbox).last;
     COMMIT_OK(b, store_delete_delivery(txn, seen, 1));
     store_commit(&slow, NULL, NULL);
     store_flush(a->store);
-    for (struct store_tally later = {.last = seen}; !later.complete;) {
-        assert_int_equal(store_tally_on(b->store, letter.mailbox, &later), X4_OK);
-        assert_int_equal(later.entries, 1500);
-    }
-    assert_int_equal(tally_of(slip.mailbox).last, tally_of(letter.mailbox).last + 1);
-    assert_int_equal(tally_of(copy.mailbox).entries, 1501);
+    assert_int_equal(
+        store_scan_deliveries_after(b->store, letter.mailbox, seen, count_delivery, &later), X4_OK);
+    assert_int_equal(later, 1500);
+    assert_int_equal(total_of(slip.mailbox).last, total_of(letter.mailbox).last + 1);
+    assert_int_equal(total_of(copy.mailbox).entries, 1501);
 }
 
 static void a_quota_holds_over_all_nodes(void **state)
@@ -366,17 +372,20 @@ static void a_quota_holds_over_all_nodes(void **state)
 
     (void)state;
     assert_int_equal(put_message(a, 1, 2, "x"), X4_OK);
-    store_deliver(first, &letter, 2);
+    store_deliver(first, &letter, (struct store_quota){2});
     store_commit(&first, NULL, NULL);
-    for (int ms = 0; !tally_of(letter.mailbox).entries; ms++, poll(NULL, 0, 1)) {
+    for (int ms = 0; !total_of(letter.mailbox).entries; ms++, poll(NULL, 0, 1)) {
         assert_true(ms < PATIENCE_MS);
         store_write(a->store);
     }
-    COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &letter, 2); store_deliver(txn, &letter, 2));
-    COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &letter, 0); store_deliver(txn, &letter, 2));
-    COMMIT_OK(b, store_deliver(txn, &letter, 2); store_deliver(txn, &letter, 0));
-    COMMIT_FAILS(a, X4_EEXIST, store_deliver(txn, &letter, 3));
-    assert_int_equal(tally_of(letter.mailbox).entries, 3);
+    COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &letter, (struct store_quota){2});
+                 store_deliver(txn, &letter, (struct store_quota){2}));
+    COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &letter, STORE_NO_QUOTA);
+                 store_deliver(txn, &letter, (struct store_quota){2}));
+    COMMIT_OK(b, store_deliver(txn, &letter, (struct store_quota){2});
+              store_deliver(txn, &letter, STORE_NO_QUOTA));
+    COMMIT_FAILS(a, X4_EEXIST, store_deliver(txn, &letter, (struct store_quota){3}));
+    assert_int_equal(total_of(letter.mailbox).entries, 3);
 }
 
 static int call(struct fixture *f, const char *queue)

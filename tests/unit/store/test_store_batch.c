@@ -176,26 +176,17 @@ static void put_entries(struct store_txn *txn)
             txn, &(struct store_delivery){10 + i, 1, i < 7 ? BOX("a") : BOX("c"), .read = i % 2});
 }
 
-static void mailboxes_are_counted_in_steps_of_any_size(void **state)
+static void the_totals_of_several_mailboxes_are_read_at_once(void **state)
 {
-    const struct slice names[] = {BOX("c"), BOX("b"), BOX("a"), BOX("d")};
+    struct store_total t[] = {{BOX("c")}, {BOX("b"), .entries = -1}, {BOX("a")}, {BOX("d")}};
     struct fixture *f = *state;
 
-    assert_int_equal(put_message(f, 1, 2, "x"), X4_OK);
+    assert_int_equal(put_message(f, 1, 2, "xyz"), X4_OK);
     COMMIT_OK(f, put_entries(txn));
-    for (int64_t most = 1; most <= 10; most++) {
-        struct store_tally t[4] = {{0}};
-
-        for (size_t at = 0; at < 4; at += t[at].complete) {
-            const struct store_tallies_wanted rest = {names + at, t + at, 4 - at, most};
-
-            if (!t[at].complete)
-                assert_int_equal(store_tally_mailboxes(f->store, &rest), X4_OK);
-        }
-        assert_true(t[0].entries == 2 && t[0].unread == 1 && t[0].last == 18);
-        assert_true(t[2].entries == 7 && t[2].unread == 4 && t[2].last == 16);
-        assert_true(t[1].entries == 0 && t[3].entries == 0);
-    }
+    assert_int_equal(store_get_totals(f->store, t, 4), X4_OK);
+    assert_true(t[0].entries == 2 && t[0].unread == 1 && t[0].octets == 6 && t[0].last == 18);
+    assert_true(t[2].entries == 7 && t[2].unread == 4 && t[2].octets == 21 && t[2].last == 16);
+    assert_true(t[1].entries == 0 && t[3].entries == 0);
 }
 
 static bool count_delivery(void *ctx, const struct store_delivery *delivery)
@@ -285,7 +276,7 @@ int main(void)
         CASE(rows_come_in_the_order_of_the_request),
         CASE(tracks_come_by_identifier_over_several_pages),
         CASE(arrivals_come_with_a_limited_number_of_other_records),
-        CASE(mailboxes_are_counted_in_steps_of_any_size),
+        CASE(the_totals_of_several_mailboxes_are_read_at_once),
         CASE(all_deliveries_come_over_several_pages_of_names),
         CASE(notes_come_from_either_end_of_each_range),
         CASE(sorting_keeps_the_order_of_what_is_done_to_one_note),

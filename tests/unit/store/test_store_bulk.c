@@ -273,7 +273,7 @@ static int overfill(struct store_txn *txn, int n)
 {
     const struct store_delivery row = {0, 1, .mailbox = slice_str(n % 50 == 49 ? "wide" : "tight")};
 
-    store_deliver(txn, &row, n % 100 ? 10 : 0);
+    store_deliver(txn, &row, (struct store_quota){n % 100 ? 10 : 0});
     return n < 10 || n % 50 == 49 || n % 100 == 0 ? X4_OK : X4_EEXIST;
 }
 

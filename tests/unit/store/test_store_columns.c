@@ -144,7 +144,7 @@ static void columns_of_deliveries_come_back(void **state)
     struct expected e = {&delivery, &object};
 
     fill(f, &record_delivery, &delivery, 2);
-    COMMIT_OK(f, store_put_object(txn, &object); store_deliver(txn, &delivery, 0));
+    COMMIT_OK(f, store_put_object(txn, &object); store_deliver(txn, &delivery, STORE_NO_QUOTA));
     ASSERT_ONE(e, store_scan_deliveries_after(f->store, delivery.mailbox, 0, compare_delivery, &e));
     store_scan_deliveries_after(f->store, delivery.mailbox, 0, keep_id, &delivery.id);
     fill(f, &record_delivery, &delivery, 3);

@@ -132,7 +132,8 @@ static void deliver_to_a_thousand(void)
 
         store_claim_digest(
             txn, slice_str(arena_printf(&f->arena, "%lld %d", (long long)object.id, i)), 1);
-        store_deliver(txn, &(struct store_delivery){0, object.id, slice_str(box)}, 10);
+        store_deliver(txn, &(struct store_delivery){0, object.id, slice_str(box)},
+                      (struct store_quota){10});
         store_put_track(txn, &(struct store_track){.mts_id = object.mts_id});
     }
     store_commit(&txn, succeeded, NULL);
@@ -194,7 +195,7 @@ static void commit_all_kinds(void)
     for (int i = 0; i < 5; i++)
         relay();
     txn = store_begin(f->store);
-    store_deliver(txn, &(struct store_delivery){0, 1, SLICE_LIT("/cn=box")}, 0);
+    store_deliver(txn, &(struct store_delivery){0, 1, SLICE_LIT("/cn=box")}, STORE_NO_QUOTA);
     store_put_event(txn, &(struct store_event){.json = slice_make(json, 200)});
     store_set_queue(txn, QUEUE, &(struct store_queue_state){.length = last_item});
     store_set_node(txn, &(struct store_node_state){.json = slice_make(json, sizeof(json))});
@@ -339,21 +340,6 @@ static void what_cannot_be_removed_is_not_vacuumed_again(void **state)
     AWAIT((pg_wake_thread(&e->maintenance), server_sql(vacuums) > before));
 }
 
-static void tables_of_an_older_release_get_the_wider_key(void **state)
-{
-    (void)state;
-    server_sql("ALTER TABLE nodes DROP CONSTRAINT nodes_pkey, ADD PRIMARY KEY (epoch)");
-    for (int i = 0; i < 70; i++)
-        COMMIT_OK(f, (void)txn);
-    store_set_upkeep(f->store, true);
-    AWAIT((pg_wake_thread(&e->maintenance),
-           server_sql("SELECT indnkeyatts FROM pg_index WHERE indrelid = 'nodes'::regclass") == 2));
-    pg_close(&e->writer.conn);
-    COMMIT_OK(f, (void)txn);
-    assert_int_equal(server_sql("SELECT beat FROM nodes"), 71);
-    assert_int_equal(server_sql("SELECT value FROM meta WHERE name = 'schema'"), pg_schema.version);
-}
-
 #define ON_SERVER(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(int argc, char **argv)
@@ -363,7 +349,6 @@ int main(int argc, char **argv)
         ON_SERVER(a_thousand_deliveries_are_few_statements),
         ON_SERVER(a_new_object_may_get_an_item_that_was_named_before),
         ON_SERVER(an_event_that_is_committed_late_gets_its_number),
-        ON_SERVER(tables_of_an_older_release_get_the_wider_key),
         ON_SERVER(what_cannot_be_removed_is_not_vacuumed_again),
         ON_SERVER(expiry_reads_what_it_has_deleted_only_once),
         ON_SERVER(an_open_transaction_does_not_raise_the_cost),

@@ -83,6 +83,7 @@ static void start_job(struct job *job)
     if (job->deleting) {
         tell(w, job->object_id, TO_BE_DELETED);
         store_delete_item(txn, job->item_id, job->object_id);
+        store_delete_delivery(txn, job->item_id, job->object_id);
     } else {
         struct store_object object;
         struct store_item item;
@@ -95,6 +96,8 @@ static void start_job(struct job *job)
         put_content(job, &object);
         store_put_object(txn, &object);
         store_put_item(txn, &item);
+        /* The store's check then covers the totals of a mailbox. */
+        store_put_delivery(txn, &(struct store_delivery){item.id, object.id, SLICE_LIT("/cn=box")});
     }
     store_commit(&txn, on_done, job);
 }

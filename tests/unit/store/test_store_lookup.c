@@ -29,25 +29,28 @@ static void what_is_expected_absent_stops_a_transaction_and_is_not_written(void 
 static void a_commit_keeps_to_the_quota(void **state)
 {
     struct fixture *f = *state;
-    struct store_count counts[] = {{SLICE_LIT("/cn=empty"), 9, -1}, {letter.mailbox, 9, -1}};
-    struct store_tally tally;
+    struct store_total counts[] = {{SLICE_LIT("/cn=empty"), -1}, {letter.mailbox, -1}};
+    struct store_total total;
 
     assert_int_equal(put_message(f, 1, 2, "x"), X4_OK);
-    COMMIT_OK(f, store_deliver(txn, &letter, 3));
-    COMMIT_OK(f, store_deliver(txn, &letter, 0));
-    COMMIT_FAILS(f, X4_EEXIST, store_deliver(txn, &letter, 3); store_deliver(txn, &letter, 3));
-    COMMIT_OK(f, store_deliver(txn, &letter, 3));
-    COMMIT_FAILS(f, X4_EEXIST, store_deliver(txn, &letter, 3));
-    assert_int_equal(store_count_deliveries(f->store, counts, 2), X4_OK);
+    COMMIT_OK(f, store_deliver(txn, &letter, (struct store_quota){3}));
+    COMMIT_OK(f, store_deliver(txn, &letter, STORE_NO_QUOTA));
+    COMMIT_FAILS(f, X4_EEXIST, store_deliver(txn, &letter, (struct store_quota){3});
+                 store_deliver(txn, &letter, (struct store_quota){3}));
+    COMMIT_OK(f, store_deliver(txn, &letter, (struct store_quota){3}));
+    COMMIT_FAILS(f, X4_EEXIST, store_deliver(txn, &letter, (struct store_quota){3}));
+    assert_int_equal(store_get_totals(f->store, counts, 2), X4_OK);
     assert_true(counts[0].entries == 0 && counts[1].entries == 3);
 
-    assert_int_equal(store_tally_deliveries(f->store, letter.mailbox, &tally), X4_OK);
-    COMMIT_OK(f, store_delete_delivery(txn, tally.last, 1));
-    COMMIT_OK(f, store_deliver(txn, &letter, 3));
-    COMMIT_OK(f, store_deliver(txn, &(struct store_delivery){0, 1, counts[0].mailbox}, 3));
+    assert_int_equal(store_get_total(f->store, letter.mailbox, &total), X4_OK);
+    COMMIT_OK(f, store_delete_delivery(txn, total.last, 1));
+    COMMIT_OK(f, store_deliver(txn, &letter, (struct store_quota){3}));
+    COMMIT_OK(f, store_deliver(txn, &(struct store_delivery){0, 1, counts[0].mailbox},
+                               (struct store_quota){3}));
     COMMIT_OK(f, store_move_deliveries(txn, letter.mailbox, counts[0].mailbox));
     COMMIT_FAILS(f, X4_EEXIST,
-                 store_deliver(txn, &(struct store_delivery){0, 1, counts[0].mailbox}, 3));
+                 store_deliver(txn, &(struct store_delivery){0, 1, counts[0].mailbox},
+                               (struct store_quota){3}));
 }
 
 static void see_found(void *seen, size_t n, const struct store_note *note)

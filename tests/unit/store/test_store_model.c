@@ -290,7 +290,11 @@ static void dump_text_tables(struct dump *d)
 
     for (int i = 0; i < 6; i++) {
         const struct slice s = slice_make(texts[i], lens[i]);
+        struct store_total t;
 
+        assert_int_equal(store_get_total(d->store, s, &t), X4_OK);
+        buf_printf(&d->text, "total %lld %lld %lld %lld\n", (long long)t.entries,
+                   (long long)t.unread, (long long)t.octets, (long long)t.last);
         store_scan_deliveries_after(d->store, s, 0, add_delivery, d);
         store_scan_deliveries_before(d->store, s, INT64_MAX, add_delivery, d);
         store_scan_track_after(d->store, s, 0, add_track, d);

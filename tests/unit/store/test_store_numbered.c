@@ -28,7 +28,8 @@ static void deliver(struct slice mailbox, int count)
     struct store_txn *txn = store_begin(f->store);
 
     for (int i = 0; i < count; i++)
-        store_deliver(txn, &(struct store_delivery){.object_id = OBJECT, .mailbox = mailbox}, 0);
+        store_deliver(txn, &(struct store_delivery){.object_id = OBJECT, .mailbox = mailbox},
+                      STORE_NO_QUOTA);
     assert_int_equal(commit_wait(f, &txn), X4_OK);
 }
 
@@ -406,18 +407,17 @@ static void a_large_mailbox_costs_no_more_than_a_small_one(void **state)
 
 static void a_store_of_release_0_2_is_checked_and_then_upgraded(void **state)
 {
-    static const char undo[] = "DROP TABLE ms_entries; DROP TABLE ms_counters;"
+    static const char undo[] = "%s DROP TABLE ms_entries; DROP TABLE ms_counters;"
                                "UPDATE meta SET value = %d WHERE name = 'schema'";
-    struct store_unnumbered found;
 
     (void)state;
     deliver(BERT, 2);
     if (server_address())
-        server_sql(arena_printf(&f->arena, undo, 1));
+        server_sql(arena_printf(&f->arena, undo, POSTGRESQL_WITHOUT_TOTALS, 1));
     else
-        assert_int_equal(
-            conn_exec(&sqlite_of(f->store->engine)->writer, arena_printf(&f->arena, undo, 5)),
-            X4_OK);
+        assert_int_equal(conn_exec(&sqlite_of(f->store->engine)->writer,
+                                   arena_printf(&f->arena, undo, SQLITE_WITHOUT_TOTALS, 5)),
+                         X4_OK);
     f->params.read_only = true;
     fixture_reopen(f);
     assert_sound(f);
@@ -425,14 +425,11 @@ static void a_store_of_release_0_2_is_checked_and_then_upgraded(void **state)
     fixture_reopen(f);
     store_set_upkeep(f->store, false);
     COMMIT_OK(f, store_rename_mailbox(txn, BERT, ANNA, 1));
-    if (server_address()) {
-        assert_int_equal(store_find_unnumbered(f->store, ANNA, &found), X4_EUNSUPP);
-        assert_int_equal(number(&found), X4_EUNSUPP);
-        assert_int_equal(pg_upgrade(&pg_of(f->store->engine)->writer.conn, &pg_schema), X4_OK);
-        fixture_reopen(f);
-    }
     number_all(ANNA);
     assert_string_equal(all_of(ANNA), "1n 2n ");
+    if (server_address()) /* Later tests use the same tables. */
+        assert_int_equal(pg_upgrade(&pg_of(f->store->engine)->writer.conn, &pg_schema), X4_OK);
+    assert_sound(f);
 }
 
 static int setup(void **state)

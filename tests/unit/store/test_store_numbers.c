@@ -141,11 +141,11 @@ static void ids_go_on_above_those_in_use(void **state)
 
     (void)state;
     assert_int_equal(put_message(f, row.object_id, 1, "text"), X4_OK);
-    COMMIT_OK(f, store_deliver(txn, &row, 0));
+    COMMIT_OK(f, store_deliver(txn, &row, STORE_NO_QUOTA));
     entry = server_sql("UPDATE deliveries SET id = id + id / 40960 * 4096 RETURNING id");
     fixture_reopen(f);
     assert_true(store_epoch(f->store) > epoch);
-    COMMIT_OK(f, store_deliver(txn, &row, 0));
+    COMMIT_OK(f, store_deliver(txn, &row, STORE_NO_QUOTA));
     assert_int_equal(server_sql("SELECT MIN(id) FROM deliveries"), entry);
 }
 
@@ -204,7 +204,8 @@ static void fill_tables(void)
 {
     for (int64_t id = 1; id <= 4; id++)
         put_large(f, id, id, LONG);
-    COMMIT_OK(f, store_deliver(txn, &(struct store_delivery){0, 4, SLICE_LIT("box")}, 0);
+    COMMIT_OK(f,
+              store_deliver(txn, &(struct store_delivery){0, 4, SLICE_LIT("box")}, STORE_NO_QUOTA);
               store_delete_item(txn, 4, 4); store_expect(txn, 0);
               store_put_entry(txn, &(struct store_entry){SLICE_LIT("/o=Acme")}));
 }
@@ -242,7 +243,8 @@ static void a_copy_that_lacks_rows_is_refused(void **state)
 static void queue_and_archive(void)
 {
     assert_int_equal(put_message(f, 1, 1, "text"), X4_OK);
-    COMMIT_OK(f, store_deliver(txn, &(struct store_delivery){0, 1, SLICE_LIT("(archive)")}, 0);
+    COMMIT_OK(f, store_deliver(txn, &(struct store_delivery){0, 1, SLICE_LIT("(archive)")},
+                               STORE_NO_QUOTA);
               store_put_digest(txn, SLICE_LIT("digest"), INT64_MAX / 2);
               store_put_entry(txn, &(struct store_entry){SLICE_LIT("/o=Acme")}));
 }

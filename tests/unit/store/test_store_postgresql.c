@@ -194,14 +194,14 @@ static void waiting_for_the_commits_of_others_is_told_as_slow(void **state)
     PGconn *other = PQconnectdb(server_address());
 
     (void)state;
-    COMMIT_OK(a, put_messages(txn, 1, 1); store_deliver(txn, &row, 0));
+    COMMIT_OK(a, put_messages(txn, 1, 1); store_deliver(txn, &row, STORE_NO_QUOTA));
     PQclear(PQexec(other, "SET application_name = 'x400d writer b'"));
     for (int turn = 0; turn < 6 && !begun[DATABASE_SLOW]; turn++) {
         PQsendQuery(other, "UPDATE x400.meta SET value = value + 1 WHERE name LIKE 'counter %';"
                            "SELECT pg_sleep(0.8)");
         AWAIT(server_sql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'") ||
               (PQconsumeInput(other) && !PQisBusy(other)));
-        COMMIT_OK(a, store_deliver(txn, &row, 0));
+        COMMIT_OK(a, store_deliver(txn, &row, STORE_NO_QUOTA));
         PQclear(PQexec(other, "")); /* drops the results */
         store_dispatch(a->store);
     }
@@ -245,17 +245,17 @@ static void a_node_that_stalls_in_a_delivery_loses_the_mailbox(void **state)
 
     (void)state;
     assert_int_equal(join_b(), X4_OK);
-    COMMIT_OK(a, put_messages(txn, 1, 1); store_deliver(txn, &row, 0));
+    COMMIT_OK(a, put_messages(txn, 1, 1); store_deliver(txn, &row, STORE_NO_QUOTA));
     assert_true(server_sql(counter));
     conn = &engine_of(b)->writer.conn;
     pg_send_once(conn, "UPDATE meta SET value = value + 1 WHERE name LIKE 'counter %'");
     PQflush(conn->pq);
     AWAIT(!server_sql(counter));
     began = clock_ms();
-    COMMIT_OK(a, store_deliver(txn, &row, 0));
+    COMMIT_OK(a, store_deliver(txn, &row, STORE_NO_QUOTA));
     print_message("held up for %d ms\n", (int)(clock_ms() - began));
     assert_in_range(engine_of(a)->writer.session, 0, 1); /* rounds of waiting in vain */
-    COMMIT_OK(b, store_deliver(txn, &row, 0));
+    COMMIT_OK(b, store_deliver(txn, &row, STORE_NO_QUOTA));
     assert_int_equal(server_sql("SELECT COUNT(*) FROM deliveries"), 3);
 }
 
@@ -321,13 +321,13 @@ static void use_message(int64_t id)
 {
     const struct store_item item = make_item(id + 1, id);
     const struct store_delivery delivery = {id, id};
-    struct store_tally tally;
+    struct store_total total;
 
     put_large(a, id, id, LIMIT_CHUNK + 1);
     COMMIT_OK(a, store_put_item(txn, &item); store_set_item(txn, &item));
-    COMMIT_OK(a, store_deliver(txn, &delivery, 9));
-    store_tally_deliveries(a->store, delivery.mailbox, &tally);
-    COMMIT_OK(a, store_delete_delivery(txn, tally.last, id));
+    COMMIT_OK(a, store_deliver(txn, &delivery, (struct store_quota){9}));
+    store_get_total(a->store, delivery.mailbox, &total);
+    COMMIT_OK(a, store_delete_delivery(txn, total.last, id));
     COMMIT_OK(a, store_put_delivery(txn, &delivery); store_end_item(txn, id, id));
     assert_int_equal(store_get_rows(a->store,
                                     &(struct store_rows_wanted){STORE_OF_ITEMS, &item.id, 1,

@@ -240,7 +240,7 @@ static void mailboxes_are_apart(void **state)
     struct store_delivery delivery = {
         .id = 5, .object_id = 1, .delivered_ms = 9, .envelope = SLICE_LIT("shown")};
     struct store_delivery out;
-    struct store_tally tally;
+    struct store_total total;
 
     assert_int_equal(put_message(f, 1, 2, "x"), X4_OK);
     delivery.mailbox = SLICE_LIT("/cn=anna");
@@ -261,10 +261,10 @@ static void mailboxes_are_apart(void **state)
         store_scan_deliveries_after(f->store, SLICE_LIT("/cn=anna"), 4, see_delivery, &seen),
         X4_OK);
     assert_string_equal(seen.text, "5r ");
-    assert_int_equal(store_tally_deliveries(f->store, SLICE_LIT("/cn=anna"), &tally), X4_OK);
-    assert_true(tally.entries == 2 && tally.unread == 1 && tally.last == 5);
-    assert_int_equal(store_tally_deliveries(f->store, SLICE_LIT("/cn=bob"), &tally), X4_OK);
-    assert_true(tally.entries == 0 && tally.unread == 0 && tally.last == 0);
+    assert_int_equal(store_get_total(f->store, SLICE_LIT("/cn=anna"), &total), X4_OK);
+    assert_true(total.entries == 2 && total.unread == 1 && total.last == 5);
+    assert_int_equal(store_get_total(f->store, SLICE_LIT("/cn=bob"), &total), X4_OK);
+    assert_true(total.entries == 0 && total.unread == 0 && total.last == 0);
     assert_int_equal(store_get_delivery(f->store, 5, &f->arena, &out), X4_OK);
     assert_true(out.read);
     assert_int_equal(out.delivered_ms, 9);
@@ -282,17 +282,17 @@ static void a_delivery_that_was_overtaken_comes_last(void **state)
     struct fixture *f = *state;
     struct store_delivery delivery = {.object_id = 1, .mailbox = SLICE_LIT("/cn=ann")};
     struct store_txn *slow = store_begin(f->store);
-    struct store_tally tally;
+    struct store_total total;
 
     assert_int_equal(put_message(f, 1, 2, "x"), X4_OK);
-    store_deliver(slow, &delivery, 0);
+    store_deliver(slow, &delivery, STORE_NO_QUOTA);
     delivery.read = true;
-    COMMIT_OK(f, store_deliver(txn, &delivery, 0));
+    COMMIT_OK(f, store_deliver(txn, &delivery, STORE_NO_QUOTA));
     store_commit(&slow, NULL, NULL);
     store_flush(f->store);
-    assert_int_equal(store_tally_deliveries(f->store, delivery.mailbox, &tally), X4_OK);
-    assert_int_equal(store_get_delivery(f->store, tally.last, &f->arena, &delivery), X4_OK);
-    assert_true(tally.entries == 2 && !delivery.read);
+    assert_int_equal(store_get_total(f->store, delivery.mailbox, &total), X4_OK);
+    assert_int_equal(store_get_delivery(f->store, total.last, &f->arena, &delivery), X4_OK);
+    assert_true(total.entries == 2 && !delivery.read);
 }
 
 int main(void)

@@ -411,7 +411,7 @@ static void store_without_partials_becomes_like_a_new_one(void **state)
 
     put_large(f, 1, 2, (uint64_t)3 * LIMIT_CHUNK);
     store_close(&f->store);
-    tamper(f,
+    tamper(f, SQLITE_WITHOUT_TOTALS
            "DROP TABLE partials; DROP TABLE frames; DROP TABLE ms_entries; DROP TABLE ms_counters;"
            "UPDATE meta SET value = 4 WHERE name = 'schema'");
     assert_int_equal(open_again(f, &f->store), X4_OK);
@@ -435,7 +435,7 @@ static void checksums_in_notes_count_before_and_after_the_upgrade(void **state)
     store_close(&f->store);
     tamper(f, "INSERT INTO notes SELECT IIF(id < 0, 'partial-sums', 'sums'), ABS(id), 1 << 62, list"
               " FROM sums; DROP TABLE sums; UPDATE partials SET tail = CAST('fail' AS BLOB);"
-              "UPDATE objects SET envelope = x'00' WHERE id = 3;"
+              "UPDATE objects SET envelope = x'00' WHERE id = 3;" SQLITE_WITHOUT_TOTALS
               "UPDATE meta SET value = 6 WHERE name = 'schema'");
     for (int i = 0; i < 2; i++) {
         store_close(&f->store);

@@ -78,9 +78,9 @@ static void what_is_committed_is_told_at_all_nodes(void **state)
     const struct store_delivery delivery = {.object_id = 1, .mailbox = ANNA};
 
     (void)state;
-    COMMIT_OK(&a, store_deliver(txn, &delivery, 1));
+    COMMIT_OK(&a, store_deliver(txn, &delivery, (struct store_quota){1}));
     assert_both_told(STORE_MAILBOX_DELIVERED);
-    COMMIT_FAILS(&a, X4_EEXIST, store_deliver(txn, &delivery, 1));
+    COMMIT_FAILS(&a, X4_EEXIST, store_deliver(txn, &delivery, (struct store_quota){1}));
     assert_both_told(0);
     COMMIT_OK(&a, (store_raise_status(txn, ANNA, 1, STORE_LISTED),
                    store_announce(txn, ANNA, STORE_MAILBOX_DELETED)));

@@ -23,8 +23,7 @@ void retrieval_take_request(struct retrieval_task *t, retrieval_step *then)
 
 static void log_failure(struct retrieval_task *t, int error)
 {
-    const char *detail = error == X4_EUNSUPP ? "the database has not been upgraded yet"
-                                             : x4_strerror(error == X4_EAGAIN ? X4_ELOST : error);
+    const char *detail = x4_strerror(error == X4_EAGAIN ? X4_ELOST : error);
 
     if (!t->session->has_logged_failure)
         LOG_EVENT(mta_log(t->a->mta), mta_wall(t->a->mta), EVENT_USER_RETRIEVAL_FAILED,

@@ -2,23 +2,22 @@
 /* Measures the mailboxes that have a quota, and raises a notice before they are full.
  *
  * A round runs in batches on a reader thread. Once a minute it covers all mailboxes. The rounds in
- * between cover only those that were nearly full, so that the notice ends soon after a clean-up. A
- * default quota makes a round read every entry of the site, so the pause after a round grows with
- * its work. */
+ * between cover only those that were nearly full, so that the notice ends soon after a clean-up.
+ * The pause after a round grows with the number of mailboxes that it has measured. */
 #include "management/attention/watch/watch.h"
 
 #include "conf/directory/index/quota.h"
 #include "management/attention/rules/rules.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
-#include "store/batch.h"
+#include "store/totals.h"
 
 #include <stdlib.h>
 
 enum { NEARLY_FULL_PERCENT = 90, FULL_PERCENT = 100 };
 enum { MAILBOXES_NAMED = 3 };                       /* in the notice */
 enum { BATCH_VISITS = 1024, BATCH_MAILBOXES = 64 }; /* mailboxes examined, and measured */
-enum { PAUSE_MS = 5 * SECOND_MS, PAUSE_MS_PER_MAILBOX = 1, ENTRIES_PER_PAUSE_MS = 10 };
+enum { PAUSE_MS = 5 * SECOND_MS, PAUSE_MS_PER_MAILBOX = 1 };
 
 struct quota_watch {
     struct task task;
@@ -29,7 +28,6 @@ struct quota_watch {
     struct directory *directory;
     const struct conf_object *server;
     const struct conf_object *next; /* NULL when the round is finished */
-    struct store_tally partial;     /* of `next`, if the last batch ended in that mailbox */
     json_t *found;
     bool covers_all;
     int64_t now_ms, pause_ms;
@@ -79,18 +77,18 @@ static int64_t full_since_ms(const struct quota_watch *w, const char *dn)
 }
 
 static int record_usage(struct quota_watch *w, const struct limits *limits,
-                        const struct store_tally *tally)
+                        const struct store_total *total)
 {
     const char *dn = limits->mailbox->dn;
-    const int64_t of_entries = percent_of(tally->entries, limits->entries);
-    const int64_t of_size = percent_of(tally->octets, limits->mib * MIB);
+    const int64_t of_entries = percent_of(total->entries, limits->entries);
+    const int64_t of_size = percent_of(total->octets, limits->mib * MIB);
     const bool is_by_size = of_size > of_entries;
     const json_int_t percent = is_by_size ? of_size : of_entries;
     const json_int_t limit = is_by_size ? limits->mib : limits->entries;
     const json_int_t since_ms = percent >= FULL_PERCENT ? full_since_ms(w, dn) : 0;
     json_t *usage;
 
-    w->pause_ms += PAUSE_MS_PER_MAILBOX + tally->entries / ENTRIES_PER_PAUSE_MS;
+    w->pause_ms += PAUSE_MS_PER_MAILBOX;
     if (percent < NEARLY_FULL_PERCENT)
         return X4_OK;
     usage = json_pack("{s:I, s:I, s:s, s:I}", "percent", percent, "limit", limit, "unit",
@@ -115,31 +113,15 @@ static int read_batch(struct store *reader, void *ctx)
 {
     struct quota_watch *w = ctx;
     struct limits limits[BATCH_MAILBOXES];
-    struct slice names[BATCH_MAILBOXES];
-    struct store_tally tallies[BATCH_MAILBOXES] = {w->partial};
+    struct store_total totals[BATCH_MAILBOXES];
     const size_t count = select_batch(w, limits);
-    bool needs_sizes = false;
     int error;
 
-    w->partial = (struct store_tally){.entries = 0};
-    if (count == 0)
-        return X4_OK;
     for (size_t i = 0; i < count; i++)
-        needs_sizes |= limits[i].mib > 0;
-    for (size_t i = 0; i < count; i++) {
-        names[i] = slice_str(limits[i].mailbox->dn);
-        tallies[i].with_octets = needs_sizes;
-    }
-    error = store_tally_mailboxes(
-        reader, &(struct store_tallies_wanted){names, tallies, count, STORE_TALLY_STEP});
-    for (size_t i = 0; !error && i < count; i++) {
-        if (!tallies[i].complete) {
-            w->next = limits[i].mailbox;
-            w->partial = tallies[i];
-            break;
-        }
-        error = record_usage(w, &limits[i], &tallies[i]);
-    }
+        totals[i].mailbox = slice_str(limits[i].mailbox->dn);
+    error = store_get_totals(reader, totals, count);
+    for (size_t i = 0; !error && i < count; i++)
+        error = record_usage(w, &limits[i], &totals[i]);
     return error;
 }
 
@@ -177,7 +159,6 @@ static void begin_round(void *ctx)
     w->now_ms = mta_wall(mta);
     w->pause_ms = PAUSE_MS;
     w->covers_all = !w->filling || llabs(w->now_ms - w->complete_ms) >= MINUTE_MS;
-    w->partial = (struct store_tally){.entries = 0};
     w->next = NULL;
     if (w->covers_all || json_object_size(w->filling))
         w->next = directory_next(w->directory, CONF_MAILBOX, NULL);

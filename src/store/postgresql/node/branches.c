@@ -203,8 +203,7 @@ void pg_send_end_of_confirmations(struct pg_connection *conn)
 }
 
 /* A heartbeat that has advanced also counts as a confirmation, because a node cannot commit if its
- * earlier commits are missing. This covers nodes of release 0.6, which know nothing of branches.
- * Returns X4_EAGAIN while confirmations are outstanding. */
+ * earlier commits are missing. Returns X4_EAGAIN while confirmations are outstanding. */
 static int review_unconfirmed(struct pg_connection *conn)
 {
     /* clang-format off */
@@ -239,24 +238,21 @@ void pg_review_unconfirmed(struct engine_pg *e, struct pg_connection *conn)
 /* A copy is left alone, because its numbers are skipped when it is marked as the original. A
  * database that was set back must also pass the numbers that were skipped on the abandoned branch.
  */
-static int send_skip_of_numbers(struct pg_connection *conn, enum change change)
+static void send_skip_of_numbers(struct pg_connection *conn, enum change change)
 {
-    int rc;
-
     if (change == COPIED)
-        return X4_OK;
-    rc = pg_skip_numbers(conn);
-    if (!rc && change == SET_BACK && *conn->schema_version >= PG_NUMBERED_SCHEMA)
+        return;
+    pg_skip_numbers(conn);
+    if (change == SET_BACK)
         pg_send_once(
             conn, "UPDATE ms_counters SET last_number = LEAST(2147483647, last_number + 20000000)");
-    return rc;
 }
 
 /* Sends the statements that start a branch. Their commit fails with X4_ESTALE if another node was
  * first. Sequence numbers are skipped without waiting for the confirmations, because new mail can
  * arrive in the meantime. */
-static int send_new_branch(struct pg_connection *conn, const struct database_state *s,
-                           const struct evidence *evidence, int64_t known_branch)
+static void send_new_branch(struct pg_connection *conn, const struct database_state *s,
+                            const struct evidence *evidence, int64_t known_branch)
 {
     /* clang-format off */
     static const struct pg_statement expect = {"i",
@@ -271,10 +267,9 @@ static int send_new_branch(struct pg_connection *conn, const struct database_sta
     const bool is_recovery = change == COPIED || change == SET_BACK;
     const bool lacks_run = may_lack_whole_run(s, evidence);
     const bool is_in_doubt = lacks_run || needs_confirmations(change, evidence);
-    const int rc = is_in_doubt ? send_skip_of_numbers(conn, change) : X4_OK;
 
-    if (rc)
-        return rc;
+    if (is_in_doubt)
+        send_skip_of_numbers(conn, change);
     pg_lock_schema(conn);
     pg_send(conn, &expect, PG_VALUES({s->latest_branch}));
     pg_send(
@@ -282,7 +277,6 @@ static int send_new_branch(struct pg_connection *conn, const struct database_sta
         PG_VALUES({clock_wall_ms()}, {known_branch}, {s->timeline}, {s->system}, {is_recovery}));
     if (is_in_doubt)
         send_unconfirmed(conn, evidence->complete_ms, lacks_run);
-    return X4_OK;
 }
 
 static int try_to_follow(struct engine_pg *e, struct pg_connection *conn,
@@ -292,21 +286,21 @@ static int try_to_follow(struct engine_pg *e, struct pg_connection *conn,
     const struct pg_lineage known = pg_known_lineage(e);
     struct database_state s = {0};
     struct evidence evidence = {0};
-    int64_t latest, version;
+    int64_t latest;
     int rc = read_state(conn, &s);
 
     if (rc || (change_of(&s) == UNCHANGED && s.latest_branch == known.latest))
         return rc;
     /* The tables of a copy may be missing or incomplete, and must then be left alone. */
     if (s.is_copied)
-        rc = pg_check_schema(conn, &pg_schema, &version);
+        rc = pg_prepare_schema(conn, &pg_schema);
     if (!rc)
         rc = read_evidence(conn, run, &evidence);
     add_replay_time(&s, &evidence);
-    if (!rc && change_of(&s) != UNCHANGED)
-        rc = send_new_branch(conn, &s, &evidence, known.latest);
     if (rc)
         return rc;
+    if (change_of(&s) != UNCHANGED)
+        send_new_branch(conn, &s, &evidence, known.latest);
     send_confirmation(conn, run, &evidence);
     rc = pg_run_durably(conn, &get_latest, NULL, &latest);
     if (rc)

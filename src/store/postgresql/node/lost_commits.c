@@ -82,7 +82,7 @@ void pg_current_run(struct engine_pg *e, struct pg_node_run *out)
 struct history_file {
     struct pg_history history;
     uint64_t hash;
-    /* Releases up to 0.6 neither read nor overwrite the rest, so it may be from an earlier run. */
+    /* The rest may be missing or from an earlier run, so it has its own epoch and hash. */
     struct history_extension {
         int64_t epoch;
         struct pg_lineage lineage;
@@ -334,8 +334,7 @@ int pg_check_last_start(struct engine_pg *e, struct pg_connection *conn,
                         const struct pg_node_run *previous)
 {
     char text[ENGINE_TEXT];
-    int64_t version;
-    int rc = pg_check_schema(conn, &pg_schema, &version);
+    int rc = pg_prepare_schema(conn, &pg_schema);
 
     if (rc)
         return rc == X4_ENOTFOUND ? X4_OK : rc;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads many rows from PostgreSQL in one round trip (store/batch.h): queue items and mailbox
- * entries with their messages, digests, tracking records, counts of mailboxes, and notes. A
+ * entries with their messages, digests, tracking records, totals of mailboxes, and notes. A
  * statement takes its keys as an array, and n is the place of a key in it, counted from 1. "OFFSET
  * 0" makes the server look each key up by itself, whatever it thinks of the size of the table. */
 #include "store/postgresql/read/read.h"
@@ -164,65 +164,32 @@ static int find_track_since(struct engine *engine, int64_t time_ms, int64_t *num
 
 /* ---- mailboxes ------------------------------------------------------------------------------- */
 
-#define OCTETS "(SELECT content_len FROM objects WHERE id = object_id)"
-
-static int tally_mailboxes(struct engine *engine, const struct store_tallies_wanted *wanted)
-{
-    static const struct pg_scan tally = {
-        {"iiiB", "SELECT n, COUNT(*), COUNT(*) FILTER (WHERE seen = 0), MAX(id),"
-                 " COALESCE(SUM(CASE $3 WHEN 1 THEN " OCTETS " END), 0)::BIGINT FROM"
-                 " (SELECT n, d.* FROM unnest($4) WITH ORDINALITY u (wanted, n),"
-                 "  LATERAL (SELECT id, seen, object_id FROM deliveries WHERE mailbox = wanted"
-                 "  AND id + 0 > CASE n WHEN 1 THEN $1 ELSE 0 END ORDER BY id + 0 LIMIT $2) d"
-                 "  ORDER BY n, id LIMIT $2) portion GROUP BY n ORDER BY n"}};
-    struct pg_cursor c = pg_cursor_for_keys(
-        engine, &tally,
-        PG_VALUES({wanted->tallies[0].last}, {wanted->most}, {wanted->tallies[0].with_octets}),
-        wanted->count);
-    int64_t counted = 0;
-    size_t last = 0;
-    size_t complete;
-
-    for (size_t n = 0; n < wanted->count; n++)
-        pg_add_key(&c, PG_VALUES({.b = wanted->mailboxes[n]}));
-    while (pg_next(&c)) {
-        int64_t entries;
-
-        last = (size_t)pg_int(&c.row) - 1;
-        entries = pg_int(&c.row);
-        counted += entries;
-        wanted->tallies[last].entries += entries;
-        wanted->tallies[last].unread += pg_int(&c.row);
-        wanted->tallies[last].last = pg_int(&c.row);
-        wanted->tallies[last].octets += pg_int(&c.row);
-    }
-    /* If the limit was reached, the last mailbox in the result may have more deliveries. */
-    complete = counted < wanted->most ? wanted->count : last;
-    for (size_t i = 0; !c.error && i < complete; i++)
-        wanted->tallies[i].complete = true;
-    return pg_end(&c);
-}
-
-static int count_deliveries(struct engine *engine, struct store_count *counts, size_t count)
+static int get_totals(struct engine *engine, struct store_total *totals, size_t count)
 {
     static const struct pg_scan find = {
-        {"BII", "SELECT n, (SELECT COUNT(*) FROM"
-                " (SELECT FROM deliveries WHERE mailbox = wanted LIMIT enough) d),"
-                " (SELECT COALESCE(SUM(" OCTETS "), 0)::BIGINT"
-                "  FROM deliveries WHERE with_octets = 1 AND mailbox = wanted)"
-                " FROM unnest($1, $2, $3) WITH ORDINALITY u (wanted, enough, with_octets, n)"}};
+        {"B",
+         "SELECT n, sums.*,"
+         " (SELECT id FROM deliveries WHERE mailbox = wanted ORDER BY id + 0 DESC LIMIT 1)"
+         " FROM unnest($1) WITH ORDINALITY u (wanted, n), LATERAL (SELECT SUM(entries)::BIGINT,"
+         " SUM(unread)::BIGINT, SUM(octets)::BIGINT FROM {totals} t WHERE mailbox = wanted) sums"}};
     struct pg_cursor c = pg_cursor_for_keys(engine, &find, NULL, count);
 
     for (size_t n = 0; n < count; n++)
-        pg_add_key(
-            &c, PG_VALUES({.b = counts[n].mailbox}, {counts[n].enough}, {counts[n].with_octets}));
+        pg_add_key(&c, PG_VALUES({.b = totals[n].mailbox}));
     while (pg_next(&c)) {
-        const int64_t n = pg_int(&c.row);
+        struct store_total *total = &totals[pg_int(&c.row) - 1];
 
-        counts[n - 1].entries = pg_int(&c.row);
-        counts[n - 1].octets = pg_int(&c.row);
+        total->entries = pg_int(&c.row);
+        total->unread = pg_int(&c.row);
+        total->octets = pg_int(&c.row);
+        total->last = pg_int(&c.row);
     }
     return pg_end(&c);
+}
+
+static bool lacks_totals(struct engine *engine)
+{
+    return pg_of(engine)->node->schema_version < SQL_SHARED_TOTALS_SCHEMA;
 }
 
 /* ---- notes ----------------------------------------------------------------------------------- */
@@ -256,6 +223,6 @@ const struct engine_batch_ops pg_batch_ops = {.get_rows = get_rows,
                                               .find_digests = find_digests,
                                               .scan_tracks = scan_tracks,
                                               .find_track_since = find_track_since,
-                                              .tally_mailboxes = tally_mailboxes,
-                                              .count_deliveries = count_deliveries,
+                                              .get_totals = get_totals,
+                                              .lacks_totals = lacks_totals,
                                               .scan_note_ranges = scan_note_ranges};

@@ -42,22 +42,10 @@ static const struct pg_scan counters = {{"ib",
     " ORDER BY 1 LIMIT $1"}, .keys = 1, .page_max = 1000};
 /* clang-format on */
 
-static bool has_tables(struct engine *engine)
-{
-    return pg_of(engine)->node->schema_version >= PG_NUMBERED_SCHEMA;
-}
-
-static struct pg_cursor if_it_has_tables(struct pg_cursor c)
-{
-    if (!has_tables(c.engine))
-        c.error = X4_EUNSUPP;
-    return c;
-}
-
 int pg_find_unnumbered(struct engine *engine, struct slice mailbox, struct store_unnumbered *out)
 {
-    struct pg_cursor c = if_it_has_tables(
-        pg_cursor(engine, &unnumbered, PG_VALUES({.b = mailbox}, {STORE_NUMBERING_BATCH})));
+    struct pg_cursor c =
+        pg_cursor(engine, &unnumbered, PG_VALUES({.b = mailbox}, {STORE_NUMBERING_BATCH}));
 
     while (out->count < STORE_NUMBERING_BATCH &&
            pg_next_record(&c, &record_counter, &out->counter)) {
@@ -74,17 +62,13 @@ int pg_find_unnumbered(struct engine *engine, struct slice mailbox, struct store
 static struct pg_cursor select_entries(struct engine *engine, const struct pg_scan *statement,
                                        const struct store_selection *s)
 {
-    return if_it_has_tables(
-        pg_cursor(engine, statement,
-                  PG_VALUES({.b = s->mailbox}, {s->first}, {s->last}, {s->since_ms}, {s->until_ms},
-                            {s->statuses}, {s->with_children}, {s->limit})));
+    return pg_cursor(engine, statement,
+                     PG_VALUES({.b = s->mailbox}, {s->first}, {s->last}, {s->since_ms},
+                               {s->until_ms}, {s->statuses}, {s->with_children}, {s->limit}));
 }
 
 int pg_scan_numbered(struct engine *engine, struct scan *s)
 {
-    /* A database of release 0.2 has no counters, but copying it must still succeed. */
-    if (!has_tables(engine))
-        return s->kind == SCAN_COUNTERS ? X4_OK : X4_EUNSUPP;
     if (s->kind == SCAN_COUNTERS)
         return pg_deliver_rows(pg_cursor(engine, &counters, PG_VALUES({.b = SLICE_LIT("")})), s);
     if (s->kind == SCAN_SELECTED)

@@ -165,7 +165,7 @@ int pg_scan(struct engine *engine, struct scan *scan)
 int pg_check(struct engine *engine, char *text, size_t size)
 {
     static const struct pg_scan check = {
-        {"", "SELECT 'item without its object', id FROM items"
+        {"", "SELECT what, id::TEXT FROM (SELECT 'item without its object' AS what, id FROM items"
              "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
              " UNION ALL SELECT 'delivery without its object', id FROM deliveries"
              "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
@@ -181,7 +181,9 @@ int pg_check(struct engine *engine, char *text, size_t size)
              "  AND content NOT IN (SELECT content FROM loose UNION ALL SELECT content FROM doomed)"
              " UNION ALL SELECT 'unreferenced object', id FROM objects o WHERE kind <> 3"
              "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id)"
-             "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id) LIMIT 1"}};
+             "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id)) faults"
+             " UNION ALL SELECT 'wrong totals of mailbox', encode(mailbox, 'escape')"
+             "  FROM (" SQL_MISCOUNTS("{totals}") ") miscounts LIMIT 1"}};
     struct pg_cursor c = pg_cursor(engine, &check, NULL);
     struct pg_connection *conn = &pg_of(engine)->reader.conn;
     const int timeout_ms = conn->timeout_ms;
@@ -190,7 +192,7 @@ int pg_check(struct engine *engine, char *text, size_t size)
     if (pg_next(&c)) {
         const struct slice what = pg_octets(&c.row);
 
-        snprintf(text, size, "%.*s: %lld", SLICE_ARG(what), (long long)pg_int(&c.row));
+        snprintf(text, size, "%.*s: %s", SLICE_ARG(what), pg_text(&c.row));
         c.error = X4_EIO;
     } else if (c.error) {
         snprintf(text, size, "%s", conn->text);

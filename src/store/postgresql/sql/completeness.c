@@ -62,8 +62,11 @@ static const struct pg_statement find_gap = {"ii",
     " ) gaps (name, missing, seen), (SELECT MAX(value) FROM meta WHERE name = 'original') m (mark)"
     " WHERE missing > CASE WHEN mark IS NULL THEN seen / 2 WHEN mark >= 0 THEN 0 END LIMIT 1"};
 
+/* A copy may lack totals, or rows that they include, so the maintenance task is asked to recount. */
 const struct pg_statement pg_mark_original = {"",
-    "INSERT INTO meta VALUES ('original', pg_current_xact_id()::TEXT::BIGINT % 4294967296)"
+    "WITH request AS (INSERT INTO meta SELECT 'recount', 1 WHERE (" PG_IS_COPIED ")"
+    "  AND " META("epoch") " > 0 ON CONFLICT DO NOTHING)"
+    " INSERT INTO meta VALUES ('original', pg_current_xact_id()::TEXT::BIGINT % 4294967296)"
     " ON CONFLICT (name) DO UPDATE SET value = excluded.value"};
 
 /* The time of the digests is rounded down to the hour, so that it seldom has to be written. */

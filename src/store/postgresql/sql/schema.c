@@ -5,6 +5,7 @@
 #include "store/postgresql/sql/schema.h"
 
 #include "store/postgresql/sql/completeness.h"
+#include "store/totals.h"
 
 #include <stdio.h>
 
@@ -82,8 +83,7 @@ static const char *const version_1[] = {
     NULL,
 };
 
-/* The tables of store/numbered.h. Entries go with their delivery by a foreign key, so that this
- * holds also for a node that has not yet noticed the step. */
+/* The tables of store/numbered.h. */
 static const char *const version_2[] = {
     "CREATE TABLE ms_counters (mailbox BYTEA PRIMARY KEY, last_number" ZERO ", last_delivery" ZERO
     ", version" INT " DEFAULT 1, renamed_in" ZERO ") WITH (fillfactor = 50)",
@@ -98,7 +98,52 @@ static const char *const version_2[] = {
     NULL,
 };
 
-static const char *const *const steps[] = {version_1, version_2};
+/* clang-format off */
+#define COUNT_AFTER(name, event, rows, sign)                                                       \
+    "CREATE TRIGGER " name " AFTER " event " ON deliveries REFERENCING " rows " TABLE AS changed"  \
+    " EXECUTE FUNCTION add_to_totals('" sign "')"
+/* This needs no lock, because it sees the deliveries and the totals as of the same moment. */
+#define CORRECT_TOTALS "INSERT INTO totals SELECT * FROM (" SQL_MISCOUNTS("totals") ") AS miscounts"
+
+/* The table of store/totals.h. Triggers keep it, so that it also follows the changes of nodes that
+ * have not noticed the step. A mailbox's totals are the sums of its rows. A transaction adds to a
+ * row that no other has locked, or else inserts one. So it never waits and cannot deadlock, and a
+ * mailbox has only as many rows as it has had simultaneous writers. */
+static const char *const version_3[] = {
+    /* In the oldest databases, the key of nodes lacks the session (dead_rows.h). */
+    "DO $$BEGIN IF (SELECT indnkeyatts FROM pg_index WHERE indexrelid = to_regclass('nodes_pkey')) = 1"
+    " THEN ALTER TABLE nodes DROP CONSTRAINT nodes_pkey, ADD PRIMARY KEY (epoch, session); END IF; END$$",
+    "CREATE TABLE totals (mailbox" OCTETS ", entries" INT ", unread" INT ", octets" INT
+    ", part UUID DEFAULT gen_random_uuid(), PRIMARY KEY (mailbox, part)) WITH (fillfactor = 50)",
+    /* It sets the search path itself, because an operator's session may have another. */
+    "CREATE FUNCTION add_to_totals() RETURNS TRIGGER LANGUAGE plpgsql SET search_path = '' AS"
+    " $$DECLARE sign BIGINT := TG_ARGV[0]; c RECORD; BEGIN"
+    " PERFORM set_config('search_path', quote_ident(TG_TABLE_SCHEMA), TRUE);"
+    " IF TG_TABLE_NAME = 'objects' THEN"
+    "  INSERT INTO totals SELECT mailbox, 0, 0, NEW.content_len - OLD.content_len"
+    "   FROM deliveries WHERE object_id = NEW.id;"
+    "  RETURN NULL;"
+    " END IF;"
+    " FOR c IN SELECT *, (SELECT ctid FROM totals" PG_NEWEST("mailbox", "sums.mailbox")
+    "  FOR UPDATE SKIP LOCKED) AS place FROM (" SQL_SUM_BY_MAILBOX(SQL_SHARES("changed")) ") AS sums LOOP"
+    "  UPDATE totals SET entries = entries + sign * c.entries, unread = unread + sign * c.unread,"
+    "   octets = octets + sign * c.octets WHERE ctid = c.place;"
+    "  IF NOT FOUND THEN"
+    "   INSERT INTO totals VALUES (c.mailbox, sign * c.entries, sign * c.unread, sign * c.octets);"
+    "  END IF;"
+    " END LOOP; RETURN NULL; END$$",
+    COUNT_AFTER("totals_insert", "INSERT", "NEW", "1"),
+    COUNT_AFTER("totals_delete", "DELETE", "OLD", "-1"),
+    COUNT_AFTER("totals_update_new", "UPDATE", "NEW", "1"),
+    COUNT_AFTER("totals_update_old", "UPDATE", "OLD", "-1"),
+    "CREATE TRIGGER totals_resize AFTER UPDATE OF content_len ON objects FOR EACH ROW"
+    " WHEN (NEW.content_len <> OLD.content_len) EXECUTE FUNCTION add_to_totals()",
+    CORRECT_TOTALS,
+    NULL,
+};
+/* clang-format on */
+
+static const char *const *const steps[] = {version_1, version_2, version_3};
 const struct pg_schema pg_schema = {sizeof(steps) / sizeof(steps[0]), steps};
 
 #define VERSION      "(SELECT value FROM meta WHERE name = 'schema')"
@@ -122,14 +167,14 @@ static void list_created(const struct pg_schema *schema, int64_t version, const 
     }
 }
 
-/* Checks that all tables, keys, indexes and rights exist. A restore may have broken off, or have
- * been made by another user. A restore makes keys and indexes last, and without a key a duplicate
- * would not be noticed. */
+/* Checks that all tables, keys, indexes, triggers and rights exist. A restore may have broken off,
+ * or have been made by another user. A restore makes keys and indexes last, and without a key a
+ * duplicate would not be noticed. */
 static int check_parts(struct pg_connection *conn, const struct pg_schema *schema, int64_t version)
 {
     /* clang-format off */
 #define NAMES(list) "string_to_table(encode(" list ", 'escape'), ' ') name"
-    static const struct pg_statement find = {"bbb",
+    static const struct pg_statement find = {"bbbb",
         "SELECT 'table', name || CASE WHEN found IS NULL THEN ' is missing'"
         "  ELSE ' denies ' || use || ' to ' || current_user END"
         " FROM " NAMES("$1") ", to_regclass(name) found, unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) use"
@@ -141,10 +186,14 @@ static int check_parts(struct pg_connection *conn, const struct pg_schema *schem
         "  (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attidentity <> '' OFFSET 0)"
         " UNION ALL SELECT 'index', name || ' is missing or invalid' FROM " NAMES("$2") " WHERE NOT EXISTS"
         "  (SELECT FROM pg_index WHERE indexrelid = to_regclass(name) AND indisvalid OFFSET 0)"
+        " UNION ALL SELECT 'trigger', name || ' is missing or disabled' FROM " NAMES("$4") " WHERE NOT EXISTS"
+        "  (SELECT FROM pg_trigger WHERE tgrelid IN (to_regclass('deliveries'), to_regclass('objects'))"
+        "  AND tgname = name::NAME AND tgenabled = 'O' OFFSET 0)"
         " UNION ALL SELECT 'function', name || ' is missing, or denied to ' || current_user FROM " NAMES("$3")
         "  WHERE has_function_privilege(to_regproc(name), 'EXECUTE') IS NOT TRUE LIMIT 1"};
     /* clang-format on */
-    static const char *const kinds[] = {"CREATE TABLE ", "CREATE INDEX ", "CREATE FUNCTION "};
+    static const char *const kinds[] = {"CREATE TABLE ", "CREATE INDEX ", "CREATE FUNCTION ",
+                                        "CREATE TRIGGER "};
     enum { KINDS = sizeof(kinds) / sizeof(kinds[0]), NAMES_MAX = 4096 };
     union pg_value lists[PG_VALUES_MAX] = {{0}};
     struct buf names[KINDS];
@@ -221,30 +270,6 @@ int pg_check_schema(struct pg_connection *conn, const struct pg_schema *schema, 
     return pg_fail(conn, X4_ENOTFOUND, "no MTA has used this database yet");
 }
 
-/* A copy may be older than what users have seen. Tables that were never marked are new, or of
- * release 0.2. */
-static int skip_numbers_in_copy(struct pg_connection *conn)
-{
-    static const struct pg_statement ask = {
-        "", "SELECT " PG_IS_COPIED " AND EXISTS (SELECT FROM meta WHERE name = 'original')"};
-
-    return pg_skip_numbers_if(conn, &ask, NULL);
-}
-
-int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema)
-{
-    static const struct pg_statement ask = {"", "SELECT " PG_IS_COPIED};
-    int64_t is_copied, version;
-    int rc = pg_run_int(conn, &ask, NULL, &is_copied);
-
-    if (rc || !is_copied)
-        return rc;
-    rc = pg_check_schema(conn, schema, &version);
-    if (!rc)
-        rc = skip_numbers_in_copy(conn);
-    return rc ? rc : pg_run(conn, &pg_mark_original, NULL, NULL);
-}
-
 void pg_lock_schema(struct pg_connection *conn)
 {
     pg_send_once(conn, "SELECT set_config('lock_timeout', '8s', TRUE)");
@@ -256,6 +281,67 @@ static void send_step(struct pg_connection *conn, const char *const *step)
     for (; *step; step++)
         pg_send_once(conn, *step);
     pg_send_once(conn, NEXT_VERSION);
+}
+
+/* Converts a database of version 1 in one transaction. No node that could run beside us uses that
+ * version. If several nodes start together, all but one find the work done. */
+static int convert_version_1(struct pg_connection *conn)
+{
+    static const struct pg_statement ask = {"", "SELECT " PROGRESS};
+    static const struct pg_statement prove = {
+        "i", "SELECT" PG_UNLESS(VERSION " <> 1 OR " PROGRESS " <> $1", PG_ESTALE,
+                                "cannot upgrade from schema version", "1")};
+    int64_t done;
+    int rc = pg_run_int(conn, &ask, NULL, &done);
+    const char *const *rest = version_2;
+
+    if (rc)
+        return rc;
+    for (int64_t i = 0; i < done && *rest; i++)
+        rest++;
+    pg_lock_schema(conn);
+    pg_send(conn, &prove, PG_VALUES({done}));
+    send_step(conn, rest);
+    pg_send_once(conn, "DELETE FROM meta WHERE name = 'step'");
+    rc = pg_commit(conn, NULL);
+    return rc == X4_ESTALE ? X4_OK : rc;
+}
+
+int pg_prepare_schema(struct pg_connection *conn, const struct pg_schema *schema)
+{
+    int64_t version;
+    int rc = pg_check_schema(conn, schema, &version);
+
+    while (!rc && version == 1) {
+        rc = convert_version_1(conn);
+        if (!rc)
+            rc = pg_check_schema(conn, schema, &version);
+    }
+    return rc;
+}
+
+/* A copy may be older than what users have seen. Tables that were never marked have given out no
+ * numbers. */
+static int skip_numbers_in_copy(struct pg_connection *conn)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT " PG_IS_COPIED " AND EXISTS (SELECT FROM meta WHERE name = 'original')"};
+
+    return pg_skip_numbers_if(conn, &ask, NULL);
+}
+
+int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema)
+{
+    static const struct pg_statement ask = {"", "SELECT " PG_IS_COPIED};
+    int64_t is_copied;
+    int rc = pg_run_int(conn, &ask, NULL, &is_copied);
+
+    if (rc || !is_copied)
+        return rc;
+    rc = pg_prepare_schema(conn, schema);
+    if (!rc)
+        rc = skip_numbers_in_copy(conn);
+    return rc ? rc : pg_run(conn, &pg_mark_original, NULL, NULL);
 }
 
 /* Writes advice for the operator if the schema is missing and the role may not create it, and
@@ -330,8 +416,7 @@ int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const ch
         " INSERT INTO nodes (epoch, name, speaks) SELECT value, $1, $2 FROM e RETURNING epoch,"
         PG_UNLESS(VERSION " > $2", PG_EUNSUPP, "the schema was just upgraded to version", VERSION)};
     /* clang-format on */
-    int64_t version;
-    int rc = pg_check_schema(conn, schema, &version);
+    int rc = pg_prepare_schema(conn, schema);
 
     if (rc == X4_ENOTFOUND)
         rc = create(conn, schema, true);
@@ -346,7 +431,7 @@ int pg_join(struct pg_connection *conn, const struct pg_schema *schema, const ch
 
 /* Runs one statement of an upgrade: the one with that number in the step from that version. With
  * sql NULL it ends the step. It gives up on a lock sooner than the writers that wait behind it
- * do. */
+ * do. The lock of the schema comes last, so that nodes can start during a long statement. */
 static int advance(struct pg_connection *conn, int64_t version, int64_t number, const char *sql)
 {
     static const struct pg_statement prove = {
@@ -356,9 +441,12 @@ static int advance(struct pg_connection *conn, int64_t version, int64_t number, 
         "i", "INSERT INTO meta VALUES ('step', $1) ON CONFLICT (name) DO UPDATE SET value = $1"};
 
     pg_send_once(conn, "SELECT set_config('lock_timeout', '100ms', TRUE)");
+    if (sql)
+        pg_send_once(conn, sql);
     pg_send_once(conn, PG_ADVISORY_LOCK("'schema'"));
     pg_send(conn, &prove, PG_VALUES({version}, {number}));
-    pg_send_once(conn, sql ? sql : NEXT_VERSION);
+    if (!sql)
+        pg_send_once(conn, NEXT_VERSION);
     return pg_run(conn, &note, PG_VALUES({sql ? number + 1 : 0}), NULL);
 }
 
@@ -386,23 +474,14 @@ int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema)
     return rc == X4_ESTALE ? X4_OK : rc;
 }
 
-/* All releases can use either key, so this is no step of the schema, and a node can still go back
- * to its old program. The change waits only briefly for its lock, because the writers would queue
- * behind it. */
-int pg_widen_key_of_nodes(struct pg_connection *conn)
+/* Deleting the request keeps a second node from making the same correction. */
+int pg_recount_if_requested(struct pg_connection *conn)
 {
-    static const struct pg_statement ask = {
-        "", "SELECT EXISTS (SELECT FROM pg_index, pg_class WHERE indrelid = 'nodes'::regclass"
-            " AND indexrelid = to_regclass('nodes_pkey') AND indnkeyatts = 1"
-            " AND pg_class.oid = indrelid AND pg_has_role(relowner, 'USAGE'))"};
-    int64_t is_narrow;
-    int rc = pg_run_int(conn, &ask, NULL, &is_narrow);
+    static const struct pg_statement recount = {
+        "", "WITH request AS (DELETE FROM meta WHERE name = 'recount' RETURNING 1) " CORRECT_TOTALS
+            " WHERE EXISTS (TABLE request)"};
 
-    if (rc || !is_narrow)
-        return rc;
-    pg_send_once(conn, "SELECT set_config('lock_timeout', '20ms', TRUE)");
-    pg_send_once(conn,
-                 "ALTER TABLE nodes DROP CONSTRAINT nodes_pkey, ADD PRIMARY KEY (epoch, session)");
-    rc = pg_commit(conn, NULL);
-    return rc == X4_ETIMEOUT ? X4_OK : rc;
+    if (*conn->schema_version < SQL_SHARED_TOTALS_SCHEMA) /* Needed beside 0.8. */
+        return X4_OK;
+    return pg_run(conn, &recount, NULL, NULL);
 }

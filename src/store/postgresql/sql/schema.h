@@ -15,6 +15,9 @@ extern const struct pg_schema pg_schema;
 
 /* X4_ENOTFOUND: there are no tables. X4_EUNSUPP: they are of a later version, or incomplete. */
 int pg_check_schema(struct pg_connection *conn, const struct pg_schema *schema, int64_t *version);
+/* As pg_check_schema(), for a node that is about to write. Converts tables that are too old for
+ * that. */
+int pg_prepare_schema(struct pg_connection *conn, const struct pg_schema *schema);
 /* Checks tables that have been copied (completeness.h), and marks them as the original if they are
  * complete. */
 int pg_adopt_copy(struct pg_connection *conn, const struct pg_schema *schema);
@@ -27,9 +30,8 @@ int pg_try_creating_tables(struct pg_connection *conn, const struct pg_schema *s
 int pg_upgrade(struct pg_connection *conn, const struct pg_schema *schema);
 /* Sends statements that take the lock which keeps nodes from joining until the next commit. */
 void pg_lock_schema(struct pg_connection *conn);
-/* If release 0.2 created the table `nodes`, adds the column `session` to its primary key
- * (dead_rows.h says why). It does nothing if the table is locked or not ours to alter. */
-int pg_widen_key_of_nodes(struct pg_connection *conn);
+/* Corrects the totals of all mailboxes if the table meta has the row `recount`. */
+int pg_recount_if_requested(struct pg_connection *conn);
 
 /* Raises each sequence that is behind its table (sequences.c). Unless counter_floor is NULL, it
  * gets the highest value that a counter of deliveries is known to have had. */
@@ -42,4 +44,4 @@ bool pg_is_sequence_collision(const struct pg_connection *conn);
  * complete that transaction with a change that makes the query false. */
 int pg_skip_numbers_if(struct pg_connection *conn, const struct pg_statement *question,
                        const union pg_value *values);
-int pg_skip_numbers(struct pg_connection *conn); /* likewise, without a condition */
+void pg_skip_numbers(struct pg_connection *conn); /* likewise, without a condition */

@@ -52,15 +52,8 @@ bool pg_is_sequence_collision(const struct pg_connection *conn)
 
 /* All mailboxes are searched from their beginning, because a copy may lack entries. Nodes that
  * start together wait for each other at the floor (store/numbered.h). */
-int pg_skip_numbers(struct pg_connection *conn)
+void pg_skip_numbers(struct pg_connection *conn)
 {
-    static const struct pg_statement has_table = {"",
-                                                  "SELECT to_regclass('ms_counters') IS NOT NULL"};
-    int64_t has_counters;
-    const int rc = pg_run_int(conn, &has_table, NULL, &has_counters);
-
-    if (rc || !has_counters)
-        return rc;
     /* clang-format off */
     pg_send_once(conn, "SELECT set_config('lock_timeout', '8s', TRUE)");
     pg_send_once(conn, "INSERT INTO ms_counters VALUES ('') ON CONFLICT (mailbox) DO UPDATE SET last_delivery = 0");
@@ -68,7 +61,6 @@ int pg_skip_numbers(struct pg_connection *conn)
         " last_number = LEAST(2147483647, last_number + "
         SQL_NUMBERS_SKIPPED("EXTRACT(EPOCH FROM now())::BIGINT * 1000") ")");
     /* clang-format on */
-    return X4_OK;
 }
 
 int pg_skip_numbers_if(struct pg_connection *conn, const struct pg_statement *question,
@@ -77,5 +69,7 @@ int pg_skip_numbers_if(struct pg_connection *conn, const struct pg_statement *qu
     int64_t is_needed;
     const int rc = pg_run_int(conn, question, values, &is_needed);
 
-    return rc || !is_needed ? rc : pg_skip_numbers(conn);
+    if (!rc && is_needed)
+        pg_skip_numbers(conn);
+    return rc;
 }

@@ -37,7 +37,7 @@
 #define PG_SITE "split_part(current_setting('application_name'), ' ', 1)"
 
 /* Takes the named lock until the end of the transaction. Only subsequent statements see the
- * previous holder's changes. All releases must derive the same lock from a schema. */
+ * previous holder's changes. All nodes must derive the same lock from a schema. */
 #define PG_ADVISORY_LOCK(name)                                                                     \
     "SELECT pg_advisory_xact_lock(CASE " PG_SCHEMA_NAME " WHEN '" PG_DEFAULT_SCHEMA "' THEN 400"   \
     " ELSE hashtext(" PG_SCHEMA_NAME ") END, hashtext(" name "))"
@@ -48,7 +48,10 @@
     " datname = current_database() AND pid <> pg_backend_pid() AND state = 'active'"               \
     " AND wait_event_type IS DISTINCT FROM 'Client'"
 
-enum { PG_NUMBERED_SCHEMA = 2 }; /* the version that has the tables of store/numbered.h */
+/* The sum of one column of a mailbox's totals. */
+#define PG_TOTAL(column, mailbox)                                                                  \
+    "(SELECT COALESCE(SUM(" column "), 0) FROM {totals} t WHERE t.mailbox = " mailbox ")"
+
 /* The expression for the mailbox in the secondary indexes of ms_entries. It keeps the planner from
  * choosing those indexes for a lookup by number. */
 #define PG_MAILBOX_AGAIN "(mailbox || ''::BYTEA)"

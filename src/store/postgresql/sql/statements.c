@@ -20,9 +20,8 @@ enum { CHUNKS_AT_ONCE = 4 };
     PG_UNLESS(condition, PG_EEXIST, "content already exists: object", id)
 #define COMPLETE_UNLESS(condition, id)                                                             \
     PG_UNLESS(condition, PG_EMISSING, "content is incomplete or duplicated: object", id)
-#define HAS_OBJECT                                                                                 \
-    PG_UNLESS("NOT EXISTS (SELECT FROM objects WHERE id = object_id OFFSET 0)", PG_ENOTFOUND,      \
-              "delivery refers to a missing object:", "object_id")
+#define NO_OBJECT_IF(condition)                                                                    \
+    PG_UNLESS(condition, PG_ENOTFOUND, "delivery refers to a missing object:", "object_id")
 #define ALL_OF(rows)                                                                               \
     "WITH found AS (" rows ") SELECT"                                                              \
     PG_UNLESS("COUNT(*) < cardinality($1)", PG_ENOTFOUND, "the row was already deleted", "NULL")   \

@@ -107,18 +107,22 @@ STATEMENT(STMT_PUT_ITEMS, "Io", {"IIR",
     " {item:# = excluded.#}, {object:# = excluded.#}", {&record_item}})
 STATEMENT(STMT_PUT_DELIVERIES, "Do", {"IIR",
     "INSERT INTO deliveries (id, object_id, {delivery})"
-    " SELECT * FROM unnest($1, $2, {delivery:$#}) n (id, object_id) WHERE" HAS_OBJECT
+    " SELECT * FROM unnest($1, $2, {delivery:$#}) n (id, object_id) WHERE"
+    NO_OBJECT_IF("NOT EXISTS (SELECT FROM objects WHERE id = object_id OFFSET 0)")
     "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, {delivery:# = excluded.#}",
     {&record_delivery}})
-/* All parts of the statement see the mailboxes as they were before it. "room" is the most entries
- * that a mailbox may have had before, if this new one is to be within its quota. A counter keeps up
- * with the clock, so that a restored database does not reuse ids, and with $5, the value that the
- * stored ids have reached. */
-STATEMENT(STMT_ADD_DELIVERIES, "o", {"IIIIIR",
+/* All parts of the statement see the mailboxes as they were before it. "room" is the most entries,
+ * and "space" the most octets, that a mailbox may have had before if it is to accept this delivery.
+ * A counter keeps up with the clock, so that a restored database does not reuse ids, and with $5,
+ * the value that the stored ids have reached. */
+STATEMENT(STMT_ADD_DELIVERIES, "o", {"IIIIIIR",
     "WITH n AS (SELECT *, COUNT(NULLIF(attached, 1)) OVER (PARTITION BY counter ORDER BY place) AS nth,"
-    "  quota - ROW_NUMBER() OVER (PARTITION BY mailbox ORDER BY place) AS room"
-    "  FROM unnest($1, $2, $3, $4, {delivery:$#}) WITH ORDINALITY"
-    "  u (object_id, counter, attached, quota, {delivery}, place)),"
+    "  NULLIF(quota, 0) - ROW_NUMBER() OVER box AS room,"
+    "  NULLIF(size_quota, 0) - 1 + len - SUM(len) OVER box AS space"
+    "  FROM (SELECT *, (SELECT content_len FROM objects WHERE id = object_id) AS len"
+    "   FROM unnest($1, $2, $3, $4, $6, {delivery:$#}) WITH ORDINALITY"
+    "   u (object_id, counter, attached, quota, size_quota, {delivery}, place) OFFSET 0) u"
+    "  WINDOW box AS (PARTITION BY mailbox ORDER BY place)),"
     " c AS MATERIALIZED (SELECT counter, MAX(nth) AS drawn,"
     "  (SELECT ctid FROM meta" PG_NEWEST("name", COUNTER) ") AS at FROM n GROUP BY counter),"
     " l AS (UPDATE meta SET value = drawn + GREATEST(value, ($5)[1],"
@@ -126,14 +130,14 @@ STATEMENT(STMT_ADD_DELIVERIES, "o", {"IIIIIR",
     "  FROM c WHERE ctid = at RETURNING counter, value - drawn AS before),"
     " d AS (INSERT INTO deliveries (id, object_id, {delivery}) SELECT (((SELECT jsonb_object_agg(counter, before) FROM l)"
     "   ->> counter::TEXT)::BIGINT + nth) * 4096 + counter * 2 + attached,"
-    "  object_id, {delivery} FROM n WHERE" HAS_OBJECT ")"
-    " SELECT" PG_UNLESS("MIN(room) < (SELECT COUNT(*) FROM deliveries WHERE mailbox = n.mailbox)",
-                        PG_EEXIST, "a mailbox has reached its quota of", "MIN(quota)")
-    "FROM n WHERE quota > 0 GROUP BY mailbox", {&record_delivery}})
+    "  object_id, {delivery} FROM n WHERE" NO_OBJECT_IF("len IS NULL") ")"
+    " SELECT" PG_UNLESS("MIN(room) IS NOT NULL AND MIN(room) < " PG_TOTAL("entries", "n.mailbox")
+                        " OR MIN(space) IS NOT NULL AND MIN(space) < " PG_TOTAL("octets", "n.mailbox"),
+                        PG_EEXIST, "a mailbox is full: object", "MAX(object_id)")
+    "FROM n WHERE quota > 0 OR size_quota > 0 GROUP BY mailbox", {&record_delivery}})
 STATEMENT(STMT_DELETE_ITEMS, "io", {"I", "DELETE FROM items WHERE id = ANY ($1)"})
 STATEMENT(STMT_SET_READ, "d", {"ii", "UPDATE deliveries SET seen = $2 WHERE id = $1"})
 STATEMENT(STMT_DELETE_DELIVERIES, "do", {"I", "DELETE FROM deliveries WHERE id = ANY ($1)"})
-STATEMENT(STMT_MOVE_IN_SCHEMA_1, "", {"bb", "UPDATE deliveries SET mailbox = $2 WHERE mailbox = $1"})
 
 /* ---- numbered entries, and moves between mailboxes ---- */
 STATEMENT(STMT_SET_COUNTERS, "M", {"BR",

@@ -154,43 +154,31 @@ static void add_delivery(struct pg_writer *w, int64_t epoch, const struct op_add
     lock_object(w, d->object_id);
     ADD(w, STMT_LOCK_COUNTERS, {w->counter});
     ADD_RECORD(w, STMT_ADD_DELIVERIES, d, {d->object_id}, {w->counter}, {a->how == ADD_ATTACHED},
-               {a->quota}, {w->counter_floor});
+               {a->quota.entries}, {w->counter_floor}, {pg_checked_size_quota(w, a->quota)});
 }
 
-static void move_deliveries(struct engine_pg *e, const struct op_move *move)
+static void move_deliveries(struct pg_writer *w, const struct op_move *move)
 {
-    struct pg_writer *w = &e->writer;
-
-    if (e->schema_version < PG_NUMBERED_SCHEMA) {
-        ADD(w, STMT_MOVE_IN_SCHEMA_1, {.b = move->from}, {.b = move->to});
-        return;
-    }
     ADD(w, STMT_MOVE_DELIVERIES, {.b = move->from}, {.b = move->to}, {counter_of(move->to)});
     ADD(w, STMT_UNNUMBER_MAILBOXES, {.b = move->from});
 }
 
-static void rename_entries(struct engine_pg *e, const struct op_move *move)
+static void rename_entries(struct pg_writer *w, const struct op_move *move)
 {
-    if (e->schema_version < PG_NUMBERED_SCHEMA)
-        return;
-    ADD(&e->writer, STMT_RENAME_COUNTER, {.b = move->from}, {.b = move->to}, {move->revision});
-    ADD(&e->writer, STMT_RENAME_NUMBERED, {.b = move->from}, {.b = move->to});
+    ADD(w, STMT_RENAME_COUNTER, {.b = move->from}, {.b = move->to}, {move->revision});
+    ADD(w, STMT_RENAME_NUMBERED, {.b = move->from}, {.b = move->to});
 }
 
-static int apply_numbered(struct engine_pg *e, const struct op *op)
+static void apply_numbered(struct pg_writer *w, const struct op *op)
 {
     const struct store_numbered *entry = &op->u.numbered;
-    struct pg_writer *w = &e->writer;
 
-    if (e->schema_version < PG_NUMBERED_SCHEMA)
-        return pg_fail(&w->conn, X4_EUNSUPP, "the database still has the schema of release 0.2");
     if (op->kind == OP_SET_COUNTER)
         ADD_RECORD(w, STMT_SET_COUNTERS, &op->u.counter, {.b = op->u.counter.mailbox});
     else if (op->kind == OP_PUT_NUMBERED)
         ADD_RECORD(w, STMT_PUT_NUMBERED, entry, {.b = entry->mailbox}, {entry->delivery_id});
     else
         ADD(w, STMT_RAISE_STATUS, {.b = entry->mailbox}, {entry->number}, {entry->status});
-    return X4_OK;
 }
 
 static void end_reference(struct pg_writer *w, enum pg_statement_id statement,
@@ -353,11 +341,11 @@ int pg_apply(struct engine *engine, const struct op *op)
     case OP_PUT_DELIVERY: put_delivery(w, &op->u.delivery); break;
     case OP_DELETE_DELIVERY: end_reference(w, STMT_DELETE_DELIVERIES, &op->u.gone); break;
     case OP_SET_READ: ADD(w, STMT_SET_READ, {op->u.flag.id}, {op->u.flag.read}); break;
-    case OP_MOVE_DELIVERIES: move_deliveries(pg_of(engine), &op->u.move); break;
-    case OP_RENAME_NUMBERED: rename_entries(pg_of(engine), &op->u.move); break;
+    case OP_MOVE_DELIVERIES: move_deliveries(w, &op->u.move); break;
+    case OP_RENAME_NUMBERED: rename_entries(w, &op->u.move); break;
     case OP_SET_COUNTER:
     case OP_PUT_NUMBERED:
-    case OP_RAISE_STATUS: return apply_numbered(pg_of(engine), op);
+    case OP_RAISE_STATUS: apply_numbered(w, op); break;
     case OP_PUT_DIGEST:
         ADD(w, op->u.digest.claim ? STMT_CLAIM_DIGESTS : STMT_PUT_DIGESTS,
             {.b = op->u.digest.digest}, {op->u.digest.until_ms});
