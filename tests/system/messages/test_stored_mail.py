@@ -110,7 +110,7 @@ def tour(mta, other, folder):
 
 
 def fill_a_large_mailbox(mta, other):
-    """Its size is remembered between messages, which must neither let it overflow nor keep it shut."""
+    """The quota must follow the deliveries and deletions of all nodes."""
     def takes(node, size):
         before = other.ctl('mailbox', 'list')[-1]['entries']
         submit(node, bob, content=bytes(size), **{'content-type': 'unidentified'})
