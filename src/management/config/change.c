@@ -44,8 +44,8 @@ struct change {
     json_t *left_behind;       /* the warnings about entries of removed mailboxes */
     json_t *impact;
     struct later_edits later_edits;
-    json_t *stranded;            /* names of removed connectors that have a queue */
-    size_t checked;              /* how many of the changes have been checked for removals */
+    json_t *stranded; /* names of removed connectors that have a queue */
+    size_t checked;   /* how many of the changes have been checked for removals */
     struct store_total removed[TOTALS_AT_ONCE]; /* mailboxes whose entries are being counted */
     size_t removed_count;
     struct reroute_preview *preview;

@@ -31,7 +31,7 @@ struct mta_works {
     struct list confirmed_events;     /* see decision.c */
     struct mta_lookup_lanes *lanes;   /* see lookups.h */
     struct mta_serializer serializer; /* see serialize.h */
-    size_t loaded_octets; /* envelope octets loaded in the current batch */
+    size_t loaded_octets;             /* envelope octets loaded in the current batch */
 
     /* recent spoofed-sender warnings; see decide/borrowed_names.c */
     uint8_t warned[MTA_WARNED][MTA_DIGEST];
