@@ -141,14 +141,6 @@ void mta_flow_end_probation(struct mta *mta, struct mta_flow *f)
     probation_end(&f->probation);
 }
 
-void mta_flow_inherit(struct mta *mta, struct mta_flow *successor, const struct mta_flow *f)
-{
-    if (!f->changed_ms)
-        return;
-    *successor = *f;
-    note_change(mta, successor, true);
-}
-
 void mta_flow_set_caller(struct mta *mta, struct mta_flow *f, const struct io_addr *caller)
 {
     if (!f || mta_flow_is_known_client(f, caller))

@@ -98,8 +98,6 @@ bool mta_flow_may_be_scanned(const struct mta_flow *flow);
 void mta_flow_clear_failures(struct mta *mta, struct mta_flow *flow);
 /* Ends the probation, but keeps the failures for the alerts. */
 void mta_flow_end_probation(struct mta *mta, struct mta_flow *flow);
-/* Copies a flow to the new name of its object. */
-void mta_flow_inherit(struct mta *mta, struct mta_flow *successor, const struct mta_flow *flow);
 void mta_flow_set_caller(struct mta *mta, struct mta_flow *flow, const struct io_addr *caller);
 void mta_flow_set_source(struct mta *mta, struct mta_flow *flow, const struct io_addr *source,
                          bool is_sole_source);
