@@ -317,7 +317,7 @@ EVENT(ORIGINATOR_REFUSED, 20131, WARNING, SECURITY,
       "If this peer may use that sender address, list it in originators, together with the peer's own addresses. Otherwise, inform the peer's operator. Mail in the name of a local user is in quarantine; release or delete it.")
 EVENT(EXTENSIONS_LEFT_OUT, 20140, WARNING, X400,
       "{mts-id}: sent to {connector} without its non-critical extensions: the peer rejects extensions in every encoding",
-      "Only release 0.3 does this. Upgrade the node.")
+      "No action is needed, because x400d no longer omits extensions for such a peer.")
 EVENT(PERHAPS_UNREAD, 20141, WARNING, X400,
       "{connector}: the peer appears to run the PP MTA and has acknowledged mail with standard X.411 extensions, which PP discards in X.410 mode",
       "The PP encoding is used for this peer from now on. Search for event 20123 to find the affected messages, and have them resent.")
