@@ -2,6 +2,7 @@
 #include "reply.h"
 
 #include "api/server/server.h"
+#include "api/server/token_stamp.h"
 #include "api/spec/rights.h"
 #include "base/error.h"
 
@@ -157,6 +158,18 @@ uint64_t admin_reply_digest(const struct admin_reply *reply)
 {
     (void)reply;
     return 0;
+}
+
+/* No request here presents a stamp. */
+void admin_reply_token_stamp(const struct admin_reply *reply, char stamp[ADMIN_STAMP_TEXT])
+{
+    (void)reply;
+    stamp[0] = '\0';
+}
+
+void admin_reply_note_revocation(const struct admin_reply *reply)
+{
+    (void)reply;
 }
 
 const char *admin_reply_user(const struct admin_reply *r)
