@@ -313,6 +313,8 @@ OF_HARDSHIPS = {
         "a member's failure is shown as its list's": [
             ('src/mts/recipient_outcome.c', 'evidence->is_list ? MTS_RESULT_EXPANDED',
              'false ? MTS_RESULT_EXPANDED')],
+        'a list with a failed member is shown as delivered': [
+            ('src/mts/message_summary.c', 'if (r->has_failed_member)', 'if (false)')],
         'the report on an alias is shown for nobody': [
             ('src/mts/recipient_outcome.c', 'find_by_elimination(s, numbered,',
              'find_by_elimination(s, MTS_NO_RECIPIENT,')],
