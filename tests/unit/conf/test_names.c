@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "conf/directory/edit/edit.h"
 #include "conf/directory/index/dependents.h"
+#include "conf/directory/index/gateway.h"
 #include "conf/directory/index/typed_address.h"
 
 #include <stdio.h>
@@ -16,6 +17,7 @@ enum { PEOPLE = 5000, TEXT = 200 };
 #define HOME     "/o=A/ou=S"
 #define PERSON   HOME "/cn=Recipients/cn="
 #define OUTSIDER HOME "/cn=Contacts/cn="
+#define GATEWAY  HOME "/cn=Configuration/cn=Gateways/cn=Internet"
 #define UNIT     "; P=P; A= ; C=GB"
 
 static const char others[] =
@@ -147,6 +149,71 @@ static void a_change_affects_only_the_new_snapshot(void **state)
     directory_unref(&after);
 }
 
+static json_t *alias(const char *name, const char *local_part, const char *surname)
+{
+    char dn[TEXT];
+
+    snprintf(dn, sizeof(dn), GATEWAY "/cn=Aliases/cn=%s", name);
+    return json_pack("{s:{s:s+, s:s++}}", dn, "internet-address", local_part, "@example.com",
+                     "or-address", "S=", surname, UNIT);
+}
+
+static void change(struct directory **directory, json_t *objects)
+{
+    struct directory *before = *directory;
+
+    *directory = apply(before, objects);
+    directory_unref(&before);
+}
+
+/* Returns the name of the alias that maps the address in both directions, or "". */
+static const char *alias_of(const struct directory *directory, const char *internet)
+{
+    const struct address_mapper mapper = {
+        conf_gateway_map(directory, directory_find(directory, GATEWAY))};
+    struct address_result there, back;
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    assert_int_equal(address_to_x400(&mapper, slice_str(internet), ADDRESS_HEADING, &arena, &there),
+                     X4_OK);
+    if (there.rule == ADDRESS_BY_ALIAS) {
+        assert_int_equal(
+            address_to_internet(&mapper, &there.x400.address, ADDRESS_HEADING, &arena, &back),
+            X4_OK);
+        assert_string_equal((const char *)back.internet.p, internet);
+    }
+    arena_free(&arena);
+    return there.rule == ADDRESS_BY_ALIAS ? there.line : "";
+}
+
+static void other_aliases_survive_a_change(void **state)
+{
+    struct directory *after;
+    struct directory *d = apply(*state, json_pack("{s:{s:s, s:s}}", GATEWAY, "domain",
+                                                  "x400.example.com", "or-address", "O=Gate" UNIT));
+    struct conf_errors errors;
+
+    change(&d, alias("one", "m", "b"));
+    change(&d, alias("two", "z", "a"));
+    change(&d, alias("three", "a", "c"));
+    change(&d, alias("four", "k", "d"));
+    change(&d, alias("ONE", "n", "b"));
+    conf_errors_init(&errors, NULL);
+    assert_int_equal(directory_delete(d, GATEWAY "/cn=Aliases/cn=four", &after, &errors), X4_OK);
+    assert_string_equal(alias_of(d, "k@example.com"), "four");
+    directory_unref(&d);
+    assert_string_equal(alias_of(after, "k@example.com"), "");
+    assert_string_equal(alias_of(after, "m@example.com"), "");
+    assert_true(conf_dn_equal(alias_of(after, "n@example.com"), "one"));
+    change(&after, alias("five", "m", "d")); /* Both addresses are free again. */
+    assert_string_equal(alias_of(after, "m@example.com"), "five");
+    assert_string_equal(alias_of(after, "z@example.com"), "two");
+    assert_string_equal(alias_of(after, "a@example.com"), "three");
+    conf_errors_free(&errors);
+    directory_unref(&after);
+}
+
 static void objects_are_counted_from_any_of_them(void **state)
 {
     const struct conf_object *o = NULL;
@@ -187,6 +254,7 @@ int main(void)
         cmocka_unit_test(a_name_has_few_candidates),
         cmocka_unit_test(a_mistake_anywhere_gets_a_suggestion),
         cmocka_unit_test(a_change_affects_only_the_new_snapshot),
+        cmocka_unit_test(other_aliases_survive_a_change),
         cmocka_unit_test(objects_are_counted_from_any_of_them),
         cmocka_unit_test(only_dependents_are_visited_and_each_once),
     };

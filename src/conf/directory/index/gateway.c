@@ -22,6 +22,8 @@ struct gateway_maps {
 };
 
 struct map_builder {
+    const struct conf_object *gateway;
+    json_t *outdated; /* The keys are the names of the aliases that are changed or removed. */
     struct address_map *map;
     struct conf_errors *errors;
     struct buf why;
@@ -112,26 +114,48 @@ static void add_line(struct map_builder *m, const struct conf_object *o)
     report(m, error, o, error == X4_EINVAL ? kind->internet : kind->x400);
 }
 
-static int add_gateway(struct conf_index *index, const struct directory *directory,
-                       const struct conf_object *gateway, struct conf_errors *errors)
+static void note_alias(void *ctx, void *before, void *after)
+{
+    struct map_builder *m = ctx;
+    const struct conf_object *old = before, *now = after;
+
+    if (!conf_dn_is_below((old ? old : now)->dn, m->gateway->dn))
+        return;
+    if (old && json_object_set_new_nocheck(m->outdated, conf_dn_leaf(old->dn), json_true()))
+        m->error = X4_ENOMEM;
+    if (now)
+        add_line(m, now);
+}
+
+static bool is_outdated(void *outdated, const char *name)
+{
+    return json_object_get(outdated, name) != NULL;
+}
+
+/* Only new and changed aliases are parsed. The others are copied from the map before the change. */
+static int add_gateway(struct conf_index *index, const struct directory *before,
+                       const struct directory *after, const struct conf_object *gateway,
+                       struct conf_errors *errors)
 {
     const struct conf_object *o = gateway;
     struct gateway_maps *maps = malloc(sizeof(*maps));
-    struct map_builder m = {.errors = errors};
+    struct map_builder m = {.gateway = gateway, .errors = errors};
 
     if (!maps)
         return X4_ENOMEM;
     buf_init(&m.why, 4 * CONF_ERROR_TEXT);
     begin_map(&m, gateway);
-    while (m.map) {
-        o = directory_next_of(directory, 1u << CONF_ALIAS | 1u << CONF_MAPPING, o);
-        if (!o || !conf_dn_is_below(o->dn, gateway->dn))
-            break;
-        add_line(&m, o);
-    }
     if (m.map) {
-        const int error = address_map_seal(m.map, &m.why);
+        const struct address_earlier earlier = {conf_gateway_map(before, gateway), is_outdated,
+                                                json_object()};
+        int error;
 
+        m.outdated = earlier.ctx;
+        sorted_compare(&before->objects, &after->objects, 1u << CONF_ALIAS, note_alias, &m);
+        while ((o = directory_next(after, CONF_MAPPING, o)) && conf_dn_is_below(o->dn, gateway->dn))
+            add_line(&m, o);
+        error = address_map_seal_after(m.map, &earlier, &m.why);
+        json_decref(m.outdated);
         buf_text(&m.why, "; remove one, or limit its direction");
         report(&m, error, gateway, NULL);
     }
@@ -148,9 +172,8 @@ int conf_index_gateways(struct conf_index *index, const struct directory *before
     const struct conf_object *o = NULL;
     int error = X4_OK;
 
-    (void)before;
     while (!error && (o = directory_next(after, CONF_GATEWAY, o)))
-        error = add_gateway(index, after, o, errors);
+        error = add_gateway(index, before, after, o, errors);
     return error;
 }
 

@@ -42,9 +42,8 @@ int conf_map_aftn_address(const struct amhs_tables *tables, const char *text, st
                           struct conf_meant *out, struct buf *why);
 
 /* Resolves any kind of input. A name may be a display name, or any object name that x400ctl
- * accepts. For an
- * Internet address, a gateway with a matching rule is preferred. Returns X4_OK, X4_ENOMEM, or
- * X4_ESYNTAX with the reason and a suggestion in `why`. */
+ * accepts. For an Internet address, a gateway with a matching rule is preferred. Returns X4_OK,
+ * X4_ENOMEM, or X4_ESYNTAX with the reason and a suggestion in `why`. */
 int conf_meant_address(const struct directory *directory, struct conf_typed typed,
                        struct arena *arena, struct conf_meant *out, struct buf *why);
 /* Like conf_meant_address(), for configuration values. Returns a new JSON string, into which

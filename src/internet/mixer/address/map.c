@@ -260,7 +260,48 @@ int address_map_add(struct address_map *map, const struct address_line *line, st
     return error ? error : add_row(map, line->table, &row);
 }
 
-int address_map_seal(struct address_map *map, struct buf *why)
+static int copy_alias(struct address_map *map, unsigned table, const struct address_row *row)
+{
+    const struct address_row copy = {
+        .key = arena_dup(&map->arena, row->key),
+        .name = arena_str(&map->arena, slice_str(row->name)),
+        .internet = {(void *)arena_str(&map->arena, row->internet), row->internet.len},
+        .x400 = arena_dup(&map->arena, row->x400),
+    };
+
+    if (!copy.key.p || !copy.name || !copy.internet.p || !copy.x400.p)
+        return X4_ENOMEM;
+    return add_row(map, table, &copy);
+}
+
+/* Both tables are sorted, and so is the result. */
+static int merge_aliases(struct address_map *map, unsigned table,
+                         const struct address_earlier *earlier)
+{
+    struct buf added = map->rows[table];
+    const struct address_row *new = (void *)added.p, *old = (void *)earlier->map->rows[table].p;
+    size_t new_count = added.len / sizeof(*new);
+    size_t old_count = earlier->map->rows[table].len / sizeof(*old);
+    int error = X4_OK;
+
+    buf_init(&map->rows[table], MAP_MAX);
+    while (!error && (new_count || old_count)) {
+        if (!old_count || (new_count && compare_rows(new, old) < 0)) {
+            error = add_row(map, table, new ++);
+            new_count--;
+            continue;
+        }
+        if (!earlier->is_outdated(earlier->ctx, old->name))
+            error = copy_alias(map, table, old);
+        old++;
+        old_count--;
+    }
+    buf_free(&added);
+    return error;
+}
+
+int address_map_seal_after(struct address_map *map, const struct address_earlier *earlier,
+                           struct buf *why)
 {
     static const char *const unique[ADDRESS_INDEXES] = {
         [ADDRESS_DOMAIN_TO_OR] = "domain",
@@ -273,12 +314,17 @@ int address_map_seal(struct address_map *map, struct buf *why)
     const int error = route_table_seal(map->trusted_gateways);
 
     for (unsigned table = 0; table < ADDRESS_INDEXES; table++) {
-        struct address_row *rows = (void *)map->rows[table].p;
-        const size_t count = map->rows[table].len / sizeof(*rows);
+        const bool has_aliases =
+            table == ADDRESS_ALIAS_TO_X400 || table == ADDRESS_ALIAS_TO_INTERNET;
+        struct buf *all = &map->rows[table];
+        const struct address_row *rows;
 
-        if (count)
-            qsort(rows, count, sizeof(*rows), compare_rows);
-        for (size_t i = 1; unique[table] && i < count; i++) {
+        if (all->len)
+            qsort(all->p, all->len / sizeof(*rows), sizeof(*rows), compare_rows);
+        if (has_aliases && earlier->map && merge_aliases(map, table, earlier) != X4_OK)
+            return X4_ENOMEM;
+        rows = (void *)all->p;
+        for (size_t i = 1; unique[table] && i < all->len / sizeof(*rows); i++) {
             if (compare_rows(&rows[i - 1], &rows[i]) != 0)
                 continue;
             if (why)
@@ -288,6 +334,11 @@ int address_map_seal(struct address_map *map, struct buf *why)
         }
     }
     return error ? error : route_table_seal(map->relay_from);
+}
+
+int address_map_seal(struct address_map *map, struct buf *why)
+{
+    return address_map_seal_after(map, &(struct address_earlier){.map = NULL}, why);
 }
 
 void address_map_free(struct address_map **map)

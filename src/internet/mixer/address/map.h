@@ -48,6 +48,15 @@ int address_map_new(const struct address_options *options, struct address_map **
                     struct buf *why);
 int address_map_add(struct address_map *map, const struct address_line *line, struct buf *why);
 int address_map_seal(struct address_map *map, struct buf *why);
+/* Like address_map_seal(), but also takes the aliases of an earlier map, which may be NULL, except
+ * for those whose names are outdated. That is much faster than adding them again. */
+struct address_earlier {
+    const struct address_map *map;
+    bool (*is_outdated)(void *ctx, const char *name);
+    void *ctx;
+};
+int address_map_seal_after(struct address_map *map, const struct address_earlier *earlier,
+                           struct buf *why);
 void address_map_free(struct address_map **map);
 
 /* Looks up an RFC 2156 table by name, such as "or-to-domain". Returns ADDRESS_TABLES if the name is
