@@ -278,12 +278,18 @@ static void an_open_transaction_does_not_raise_the_cost(void **state)
         assert_in_range(with[p], 1, without[p] + 20 + without[p] / 2);
 }
 
+/* The server counts the pages that any session reads. So autovacuum is off, an earlier test's
+ * vacuuming has been counted, and the query that waits for the end needs a column that the index
+ * lacks: COUNT(*) would read the whole index each time. */
 static void expiry_reads_what_it_has_deleted_only_once(void **state)
 {
     enum { ROWS = 20 * EXPIRE_PORTION };
     int64_t pages;
 
     (void)state;
+    server_sql("ALTER TABLE digests SET (autovacuum_enabled = false)");
+    AWAIT(
+        !server_sql("SELECT 1 FROM pg_stat_activity WHERE application_name LIKE 'x400d keeper%'"));
     server_sql(
         arena_printf(&f->arena,
                      "INSERT INTO digests SELECT int8send(n), n FROM generate_series(1, %d) n;"
@@ -292,7 +298,7 @@ static void expiry_reads_what_it_has_deleted_only_once(void **state)
     pages = -pages_read("^digests_by_time");
     open_transaction();
     COMMIT_OK(f, store_expire(txn, 0, 0, INT64_MAX));
-    AWAIT((store_dispatch(f->store), server_sql("SELECT COUNT(*) FROM digests") == 0));
+    AWAIT((store_dispatch(f->store), server_sql("SELECT SUM(length(digest)) FROM digests") == 0));
     pages += pages_read("^digests_by_time");
     assert_in_range(pages, 1, 3 * server_sql("SELECT pg_relation_size('digests_by_time') / 8192"));
 }
