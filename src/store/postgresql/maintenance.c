@@ -153,7 +153,7 @@ struct sparse_tables {
 
 /* Returns the space of a backlog to the file system. Autovacuum would do that, but finds no dead
  * rows after our own vacuuming. Only tables that stay mostly empty are truncated, so that busy ones
- * are not locked. A row takes about 2 KiB at most, because longer values are split. */
+ * are not locked. A table of long rows may merely look empty; vacuuming it truncates nothing. */
 static int truncate_sparse_tables(struct engine_pg *e, struct sparse_tables *last)
 {
     static const struct pg_statement sparse = {
