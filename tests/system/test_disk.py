@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """What an operator sees of a disk that is full, or cannot be written."""
+import contextlib
 import os
 import re
+import sqlite3
 
 import pytest
 
@@ -246,3 +248,36 @@ def test_the_reserve_is_kept_and_space_is_returned(world, disk, tmp_path, kind, 
     assert abs(mta.ctl('status')['disk']['free-mib'] - free_mib(own)) < 2
     assert send_file(mta, 'ann', tmp_path / 'large') == 0
     assert mta.run('mailbox', 'export', 'bob', newest, '--part', 1)[1].strip() == 'x' * size
+
+
+def test_free_pages_are_restored_as_holes_that_compaction_allows_for(world, disk, tmp_path):
+    def leave_free(mib):
+        stat = os.statvfs(own.path)
+        used = (stat.f_blocks - stat.f_bfree) * stat.f_frsize
+        own.shell(f'mount -o remount,size={used + mib * MIB} "$0"')
+
+    london, saved = Place('london'), tmp_path / 'raw.tar'
+    mta = world.mta(london, site(london)).start()
+    mta.send(london.user('ann'), [london.user('bob')])
+    mta.wait_messages('bob', 1)
+    mta.ctl('set', london.server, 'minimum-free-disk=60000000')  # leaves no space to compact the backup
+    mta.stop()
+    with contextlib.closing(sqlite3.connect(mta.store / 'store.db', isolation_level=None)) as db:
+        db.executescript(f"""PRAGMA secure_delete = ON;
+            CREATE TABLE backlog AS SELECT randomblob({20 * MIB});
+            CREATE TABLE kept AS SELECT randomblob({12 * MIB});
+            DROP TABLE backlog""")
+    assert mta.start().run('backup', saved)[0] == 0 and saved.stat().st_size > 32 * MIB
+    mta.stop()
+
+    own = disk('again', size=24 * MIB)
+    again = world.mta(london, site(london), 'again', prefix=own.prefix)
+    code, said = again.tool('--restore', saved)
+    assert code == 0, said
+    leave_free(13)  # for the log that VACUUM writes, but not for the holes that it fills
+    code, said = again.tool('--compact')
+    assert code == 1 and 'MiB of free space' in said and free_mib(own) > 12
+    leave_free(30)
+    code, said = again.tool('--compact')
+    assert code == 0 and float(re.search(r'from ([0-9.]+) MiB', said)[1]) < 24
+    assert len(again.start().entries('bob')) == 1

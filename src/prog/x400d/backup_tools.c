@@ -168,6 +168,7 @@ int backup_compact(struct daemon *d, const char *path)
 
 /* ---- compacting the store -------------------------------------------------------------------- */
 
+/* The files are sparse, so their lengths say little about the space that they take. */
 static double size_in_mib(const char *directory)
 {
     static const char *const names[] = {"store.db", "store.db-wal", "contents"};
@@ -179,7 +180,7 @@ static double size_in_mib(const char *directory)
 
         snprintf(path, sizeof(path), "%s/%s", directory, names[i]);
         if (stat(path, &about) == 0)
-            size += about.st_size;
+            size += about.st_blocks * S_BLKSIZE;
     }
     return (double)size / MIB;
 }

@@ -13,25 +13,29 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
 enum { STEPS_BETWEEN_POLLS = 1000 }; /* SQLite VM instructions between cancellation checks */
 
-/* Returns X4_EFULL unless the disk has space for the pages in use, plus keep_free. */
-static int check_space(struct conn *database, const char *path, int64_t keep_free)
+static int count_octets_in_use(struct conn *database, int64_t *octets)
 {
-    int64_t page_size = 0, pages = 0, free_pages = 0, needed;
-    struct statvfs disk;
+    int64_t page_size = 0, pages = 0, free_pages = 0;
     int error = query_number(query_begin(database, SQL_PAGE_SIZE, NULL), &page_size);
 
     if (!error)
         error = query_number(query_begin(database, SQL_PAGE_COUNT, NULL), &pages);
     if (!error)
         error = query_number(query_begin(database, SQL_FREE_PAGES, NULL), &free_pages);
-    if (error)
-        return error;
-    needed = (pages - free_pages) * page_size + keep_free;
+    *octets = (pages - free_pages) * page_size;
+    return error;
+}
+
+static int check_space(struct conn *database, const char *path, int64_t needed)
+{
+    struct statvfs disk;
+
     if (statvfs(path, &disk) != 0 || (int64_t)(disk.f_bavail * disk.f_frsize) >= needed)
         return X4_OK;
     snprintf(database->text, sizeof(database->text),
@@ -77,11 +81,14 @@ static int create_file(struct compact_copy *copy, const struct engine_sqlite *en
 static int copy_database(struct compact_copy *copy, const struct engine_sqlite *engine, char *text)
 {
     struct conn original;
+    int64_t in_use = 0;
     int error = conn_open(&original, engine->path, engine->vfs,
                           SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, "PRAGMA mmap_size = 0");
 
     if (!error)
-        error = check_space(&original, engine->path, copy->keep_free);
+        error = count_octets_in_use(&original, &in_use);
+    if (!error)
+        error = check_space(&original, engine->path, in_use + copy->keep_free);
     if (!error) {
         sqlite3_progress_handler(original.db, STEPS_BETWEEN_POLLS, copy->is_cancelled, copy->ctx);
         if (vacuum_into(original.db, copy->fd))
@@ -182,8 +189,26 @@ static int pack_contents(struct conn *database, const char *directory)
     return error;
 }
 
-/* Compact the contents file first, because that needs no free space and may release some. The
- * initial checkpoint makes past deletions durable before their blocks are overwritten. */
+/* VACUUM writes the pages in use to the log, and then to the start of the database, where they fill
+ * its holes. If the disk had space for the log only, the store could never empty that log. */
+static int check_space_in_place(struct conn *database, const char *path)
+{
+    struct stat about;
+    int64_t in_use, holes;
+    const int error = count_octets_in_use(database, &in_use);
+
+    if (error)
+        return error;
+    if (stat(path, &about) != 0)
+        return files_error(-errno, path, database->text, sizeof(database->text));
+    holes = about.st_size - about.st_blocks * S_BLKSIZE;
+    if (holes < 0)
+        holes = 0;
+    return check_space(database, path, in_use + (holes < in_use ? holes : in_use));
+}
+
+/* Compact the contents file first, because that may release some space. The initial checkpoint
+ * makes past deletions durable before their blocks are overwritten. */
 int compact_in_place(const char *directory, char *text)
 {
     char path[PATH_MAX];
@@ -197,7 +222,7 @@ int compact_in_place(const char *directory, char *text)
     if (!error)
         error = pack_contents(&database, directory);
     if (!error)
-        error = check_space(&database, path, 0);
+        error = check_space_in_place(&database, path);
     if (!error && vacuum_in_place(database.db))
         error = conn_error(&database);
     return close_and_explain(&database, error, text);

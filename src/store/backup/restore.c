@@ -125,6 +125,29 @@ static int read_header(struct store_restore *r, FILE *backup, const char *name, 
     return X4_EDAMAGED;
 }
 
+/* Leaves a hole for each page of zeros. A backup that was not compacted has zeros for the holes of
+ * the store, and might otherwise not fit on the disk that it came from. */
+static int write_sparsely(int file, struct slice octets, int64_t at)
+{
+    static const uint8_t zeros[4096];
+    int rc = 0;
+
+    while (octets.len > 0 && rc >= 0) {
+        size_t len = 0;
+
+        while (len < octets.len &&
+               !slice_starts_with(slice_from(octets, len), slice_make(zeros, sizeof(zeros))))
+            len = octets.len - len < sizeof(zeros) ? octets.len : len + sizeof(zeros);
+        if (len > 0)
+            rc = files->write(NULL, file, slice_sub(octets, 0, len), at);
+        else
+            len = sizeof(zeros);
+        octets = slice_from(octets, len);
+        at += (int64_t)len;
+    }
+    return rc;
+}
+
 /* Copies one member into its file, and skips the zeros that fill its last block. */
 static int copy_member(struct store_restore *r, FILE *backup, int member, int64_t size)
 {
@@ -132,18 +155,23 @@ static int copy_member(struct store_restore *r, FILE *backup, int member, int64_
     char path[PATH_ROOM];
     const int file = files->open(NULL, path_of(r->unpacked, member, path), true);
     bool whole = true;
+    int64_t end = 0;
     int rc = file;
 
     for (int64_t at = 0; rc >= 0 && whole && at < size; at += LIMIT_CHUNK) {
         const size_t len = size - at < LIMIT_CHUNK ? (size_t)(size - at) : LIMIT_CHUNK;
         const size_t padded = (len + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK;
         const size_t got = fread(octets, 1, padded, backup);
+        const struct slice part = slice_make(octets, got < len ? got : len);
 
         whole = got == padded;
-        rc = files->write(NULL, file, slice_make(octets, got < len ? got : len), at);
+        end = at + (int64_t)part.len;
+        rc = write_sparsely(file, part, at);
         if (whole && !backup_sums_add(&r->sums, member, slice_make(octets, len)))
             rc = -ENOMEM;
     }
+    if (rc >= 0) /* The file may end with a hole. */
+        rc = files->truncate(NULL, file, end);
     if (rc >= 0)
         rc = files->sync(NULL, file);
     if (file >= 0)
