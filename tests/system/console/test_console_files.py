@@ -33,11 +33,8 @@ FILES = {
     'pdf': (b'%PDF-1.7\n%\xe2\xe3\xcf\xd3\n' + bytes(range(256)) + b'\n%%EOF\n', None)}
 
 
-def expected_result(name, form, mode):
-    if form == 'text' and not FILES[name][1]:
-        return 'refused'
-    needs_1988 = form == 'file' or (form == 'text' and not FILES[name][0].isascii())
-    return 'bounced' if mode == X1984 and needs_1988 else 'delivered'
+def expected_result(name, form):
+    return 'refused' if form == 'text' and not FILES[name][1] else 'delivered'
 
 
 def file_as(form, octets, name='a'):
@@ -97,18 +94,21 @@ def test_each_file_in_each_form_reaches_a_drop_folder_and_returns(partners, mode
         setting = {'send-as': form} if form else {}
         drop.configure(partners={folder: {'addresses': [ann.console.mta.place.user('ann')], **setting}})
         sent = {name: send_from_api(ann, drop.place.user('bob'), name, form) for name in FILES}
-        assert sent == {name: expected_result(name, form, mode) for name in FILES}, form
+        assert sent == {name: expected_result(name, form) for name in FILES}, form
         for name, (octets, _) in FILES.items():
             drop.put(folder, f'{name}.resend', octets)  # Each form sends the same files.
         arrived = dict(drop.once().take(folder))
         assert arrived.keys() == {FILES[name][0] for name in FILES if sent[name] == 'delivered'}, form
 
-        failing = [name for name in FILES if expected_result(name, drop_form, mode) != 'delivered']
+        failing = [name for name in FILES if expected_result(name, drop_form) != 'delivered']
         intact = dict(FILES[name] for name in FILES if name not in failing)
         returned = dict(take_file(ann) for _ in intact)
         assert returned.keys() == intact.keys(), form
         for octets, charset in intact.items():
             assert not form or arrived[octets]['type'] == returned[octets]['type']
+            if mode == X1984 and drop_form == 'text' and not octets.isascii():
+                assert returned[octets]['type'] == 'bilaterally-defined'  # 1984 has no general text.
+                continue
             assert form != 'text' or arrived[octets]['charset'] == charset
             assert drop_form != 'text' or returned[octets]['charset'] == charset
         for name in failing:
