@@ -4,9 +4,6 @@ import contextlib
 import json
 import pathlib
 import re
-import socket
-import socketserver
-import threading
 import time
 import urllib.parse
 
@@ -14,7 +11,7 @@ import pytest
 
 from harness.api import Api
 from harness.application import Application, attachment
-from harness.console import Client, Console
+from harness.console import Client, Console, relayed_console
 from harness.mta import wait_for
 from harness.site import Place, site
 from recovery.test_damage import sql
@@ -297,29 +294,12 @@ def test_every_change_applies_to_the_next_message_on_a_kept_connection(console):
 
 
 def test_a_message_on_a_kept_connection_needs_no_new_verification(console):
-    def relay(source, target):
-        with contextlib.suppress(OSError):
-            while data := source.recv(65536):
-                checks.extend(re.findall(b'POST /v1/tokens/check', data))
-                target.sendall(data)
-            target.shutdown(socket.SHUT_WR)
-
-    class Counter(socketserver.BaseRequestHandler):
-        def handle(self):
-            with socket.socket(socket.AF_UNIX) as mta:
-                mta.connect(str(console.mta.socket))
-                threading.Thread(target=relay, args=(mta, self.request), daemon=True).start()
-                relay(self.request, mta)
+    def count(data):
+        checks.extend(re.findall(b'POST /v1/tokens/check', data))
 
     checks = []
     with contextlib.ExitStack() as stack:
-        server = socketserver.ThreadingUnixStreamServer(str(console.mta.socket) + '2', Counter)
-        server.daemon_threads = True
-        stack.enter_context(server)
-        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
-        stack.callback(server.shutdown)
-        counted = Console(console.mta, 'counted', tls=False, control=server.server_address).start()
-        stack.callback(counted.stop)
+        counted = stack.enter_context(relayed_console(console.mta, count))
         ann = Application.create(counted, 'ann')
         line = stack.enter_context(contextlib.closing(ann.client.connect()))
         start = time.monotonic()

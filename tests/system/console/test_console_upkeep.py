@@ -11,12 +11,15 @@ import tarfile
 import pytest
 
 from harness.api import Api
-from harness.console import Client, Console, trust
+from harness.console import Client, Console, relayed_console, trust
+from harness.disk import MIB, Disk
 from harness.mta import HANGS, wait_for
 from harness.pki import AUTHORITY, Certificate, mta_name, put
 from harness.site import Place, site
 
 pytestmark = pytest.mark.unrecorded('only the API is used')
+
+EXPORTS = '/export/archive', '/api/v1/archive/mbox'
 
 
 @pytest.fixture
@@ -92,32 +95,74 @@ def test_downloads_that_break_off_do_not_look_whole(console, tmp_path):
     assert state() == {'possible': True, 'last': last}
 
 
-def test_an_export_over_http_1_0_has_a_length_or_is_an_error(console):
+@contextlib.contextmanager
+def get_over_http_1_0(client, target):
     """By default, nginx uses HTTP/1.0, which has no chunks to show where a response ends."""
-    @contextlib.contextmanager
-    def begin(target):
-        with socket.create_connection(('127.0.0.1', console.port), HANGS) as line:
-            line.sendall(f'GET {target} HTTP/1.0\r\nHost: localhost\r\n'
-                         f'Cookie: {olga.headers["Cookie"]}\r\n\r\n'.encode())
-            with http.client.HTTPResponse(line) as response:
-                response.begin()
-                yield response
+    with socket.create_connection(('127.0.0.1', client.console.port), HANGS) as line:
+        line.sendall(f'GET {target} HTTP/1.0\r\nHost: localhost\r\n'
+                     f'Cookie: {client.headers["Cookie"]}\r\n\r\n'.encode())
+        with http.client.HTTPResponse(line) as response:
+            response.begin()
+            yield response
 
+
+def test_an_export_over_http_1_0_has_a_length_or_is_an_error(console):
     olga = console.person('olga', 'operator', contents=True)
     send_large(console.mta)
     wait_for(lambda: len(Api(console.mta).get('/v1/archive')['items']) == 2, 'both copies are archived')
-    for target in '/export/archive', '/api/v1/archive/mbox':
-        with begin(target) as export:
+    for target in EXPORTS:
+        with get_over_http_1_0(olga, target) as export:
             assert (export.status, export.headers['Content-Disposition']) == (200, 'attachment')
             assert export.length == len(export.read()) == len(olga.get(target)) > 48 * 1024 * 1024
-    with begin('/live') as events:
+    with get_over_http_1_0(olga, '/live') as events:
         assert events.status == 200 and events.readline()
     console.state.rename(console.state.with_name('gone'))
     console.state.write_text('no directory')
-    with begin('/api/v1/archive/mbox') as export:
+    with get_over_http_1_0(olga, '/api/v1/archive/mbox') as export:
         assert export.status == 507 and b'proxy_http_version 1.1' in export.read()
     console.state.unlink()
     console.state.with_name('gone').rename(console.state)
+
+
+def archive_message(mta):
+    """Each export then has over 2 MiB. Returns a test for data from x400d that is part of the attachment."""
+    file = put(mta.directory / 'zeros', bytes(MIB))
+    mta.send(mta.place.user('ann'), [mta.place.user('bob')], 'zeros', 'see the file', '--attach', file)
+    wait_for(lambda: len(Api(mta).get('/v1/archive')['items']) == 2, 'both copies are archived')
+    return lambda data: bytes(60) in data or b'A' * 60 in data
+
+
+@pytest.mark.parametrize('target', EXPORTS)
+def test_an_export_over_http_1_0_that_breaks_off_is_an_error(console, target):
+    def cut_halfway(data):
+        passed.append(len(data) if is_attachment(data) else 0)
+        if passed[-1] and sum(passed) > MIB // 2:
+            raise ConnectionResetError
+
+    is_attachment, passed = archive_message(console.mta), []
+    with relayed_console(console.mta, cut_halfway) as relayed:
+        with get_over_http_1_0(relayed.person('olga', 'operator', contents=True), target) as export:
+            assert (export.status, json.load(export)['error']) == (502, 'network')
+            assert 'Content-Disposition' not in export.headers
+        assert not list(relayed.state.glob('export*'))
+
+
+@pytest.mark.needs('namespaces')
+def test_an_export_over_http_1_0_leaves_free_space_when_the_disk_fills_meanwhile(console, tmp_path):
+    def fill_disk(data):
+        if is_attachment(data) and filling and not filling.exists():
+            filling.write_bytes(bytes(5 * MIB))
+
+    is_attachment, filling = archive_message(console.mta), None
+    with (contextlib.closing(Disk(tmp_path / 'small', 'tmpfs', 8 * MIB)) as disk,
+          relayed_console(console.mta, fill_disk, state=disk.path / 'state') as relayed):
+        olga = relayed.person('olga', 'operator', contents=True)
+        for _ in range(4):  # Each export returns its space.
+            with get_over_http_1_0(olga, '/export/archive') as export:
+                assert export.status == 200 and len(export.read()) > 2 * MIB
+        filling = disk.path / 'filling'
+        with get_over_http_1_0(olga, '/export/archive') as export:
+            assert export.status == 507
 
 
 def test_all_certificates_with_what_is_wrong(consoles, tmp_path):

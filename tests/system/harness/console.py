@@ -7,8 +7,11 @@ import json
 import os
 import pwd
 import re
+import socket
+import socketserver
 import ssl
 import subprocess
+import threading
 
 from harness import sanitizers
 from harness.mta import BUILD, HANGS, wait_for
@@ -82,6 +85,36 @@ class Console:
         client = Client(self)
         assert client.sign_in(name).status == 200
         return client
+
+
+@contextlib.contextmanager
+def relayed_console(mta, watch, **config):
+    """Runs a further console, and calls watch(data) for what passes between it and x400d. If watch raises
+    an OSError, the connection ends."""
+    def relay(source, target):
+        with contextlib.suppress(OSError):
+            while data := source.recv(65536):
+                watch(data)
+                target.sendall(data)
+        with contextlib.suppress(OSError):
+            target.shutdown(socket.SHUT_RDWR)
+
+    class Relay(socketserver.BaseRequestHandler):
+        def handle(self):
+            with socket.socket(socket.AF_UNIX) as control:
+                control.connect(str(mta.socket))
+                threading.Thread(target=relay, args=(control, self.request), daemon=True).start()
+                relay(self.request, control)
+
+    with contextlib.ExitStack() as stack:
+        server = socketserver.ThreadingUnixStreamServer(str(mta.socket) + '2', Relay)
+        server.daemon_threads = True
+        stack.enter_context(server)
+        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+        stack.callback(server.shutdown)
+        console = Console(mta, 'relayed', tls=False, control=server.server_address, **config).start()
+        stack.callback(console.stop)
+        yield console
 
 
 class Client:

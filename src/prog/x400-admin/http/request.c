@@ -276,21 +276,27 @@ void reply_stream(struct request *r, unsigned status, const char *type, int64_t 
            MHD_create_response_from_callback(size, STREAM_BLOCK, read_stream, r, NULL));
 }
 
-/* The file may take half of the free space, because the store may be on the same disk. Returns its
- * size, or X4_EFULL, or X4_ENET if the stream has broken off. */
+/* The store may be on the same disk, so a file must leave as much free space as it takes. The free
+ * space is read each time, because other exports and arriving mail use it up too. */
+static bool may_grow_to(int fd, uint64_t size)
+{
+    struct statvfs disk;
+
+    return fstatvfs(fd, &disk) == 0 && size <= (uint64_t)disk.f_bavail * disk.f_frsize;
+}
+
+/* Returns the size of the file, or X4_EFULL, or X4_ENET if the stream has broken off. */
 static int64_t spool(struct request *r, int fd)
 {
     char block[STREAM_BLOCK];
-    struct statvfs disk;
     uint64_t size = 0;
     ssize_t len;
 
-    if (fd < 0 || fstatvfs(fd, &disk) != 0)
+    if (fd < 0)
         return X4_EFULL;
     while ((len = read_stream(r, size, block, sizeof(block))) > 0 && !request_is_abandoned(r)) {
         size += (uint64_t)len;
-        if (size > (uint64_t)disk.f_bavail * disk.f_frsize / 2 ||
-            write(fd, block, (size_t)len) != len)
+        if (!may_grow_to(fd, size) || write(fd, block, (size_t)len) != len)
             return X4_EFULL;
     }
     return len == MHD_CONTENT_READER_END_OF_STREAM ? (int64_t)size : X4_ENET;
