@@ -31,7 +31,8 @@ UNKNOWN = tlv(0xa1, integer(1, 0x80), integer(0, 0x81))
 EXPIRED = tlv(0xa1, integer(0, 0x80), integer(5, 0x81))
 
 # Every message goes to "team". A report without a history is what a 1984 link leaves.
-Report = collections.namedtuple('Report', 'result surname number has_history', defaults=['team', 1, False])
+Report = collections.namedtuple('Report', 'result surname number has_history is_redirected',
+                                defaults=['team', 1, False, False])
 Shown = collections.namedtuple('Shown', 'tracking status state folder flag', defaults=[None])
 ARRIVED = Shown('delivered', 'delivered', 'delivered', 'sent')
 BOUNCED = Shown('not-delivered', 'not-delivered', 'not-delivered', 'failed', 'resend-safe')
@@ -82,11 +83,17 @@ class Site:
             assert not client.sendmail(SENDER, [address], letter(f'order {reference}'))
         return self.arrival()
 
+    def redirection_from_team(self):
+        team = self.partner.user('team')
+        step = tlv(0x30, tlv(0x30, apdu.orname(team), apdu.utc()), integer(0, 0x0a))
+        return tlv(0xa4, apdu.oraddress(team)) + tlv(0xa6, apdu.extension(25, tlv(0x30, step)))
+
     def report(self, subject, report):
         me, originator = self.partner.user('mta'), subject.envelope.child(0x60).encoded()
         result = tlv(0x31, tlv(0xa0, apdu.oraddress(self.partner.user(report.surname))),
                      integer(report.number, 0x81), bits(WANTS_REPORT, 0x82),
-                     tlv(0xa3, apdu.utc(tag=0x80), tlv(0xa1, report.result)))
+                     tlv(0xa3, apdu.utc(tag=0x80), tlv(0xa1, report.result)),
+                     self.redirection_from_team() if report.is_redirected else b'')
         envelope = [apdu.mts_id(me, next(self.partner.local_ids)), originator, apdu.trace(me)]
         if report.has_history:
             names = originator, apdu.orname(self.partner.user('team'))
@@ -180,13 +187,31 @@ def test_without_keep_sent_a_file_is_kept_only_while_it_can_bounce(site):
     assert (site.drop.folders / 'p/failed/1').read_bytes() == edifact(1)
 
 
-def test_a_record_of_an_earlier_release_keeps_its_evidence(site):
+def send_untracked_order(site):
+    """Tracking does not know the record's identifier, so x400drop decides alone, as with a provider."""
     order = site.send_order(1)
+    [path] = site.drop.folders.glob('.work/followed/*')
+    record = json.loads(path.read_text())
+    path.write_text(json.dumps({**record, 'mts-id': record['mts-id'].partition(';')[0] + ';unknown]'}))
+    return order, path
+
+
+def test_two_steps_of_a_forwarding_are_not_members_of_a_list(site):
+    order, _ = send_untracked_order(site)
+    [status] = site.drop.statuses('p')
+    site.partner.transfer(site.report(order, Report(EXPIRED, 'deputy', is_redirected=True)),
+                          site.report(order, Report(DELIVERED, 'dino', is_redirected=True)))
+    assert site.drop.once().states('p') == [site.tracked(status['mts-id'])['outcome']] == ['delivered']
+
+
+def test_a_record_of_an_earlier_release_keeps_its_evidence(site):
+    order, path = send_untracked_order(site)
     site.partner.transfer(site.report(order, Report(DELIVERED, 'dino')))
-    [path] = site.drop.once().folders.glob('.work/followed/*')
+    site.drop.once()
     record = json.loads(path.read_text())
     del record['own']['results']
     path.write_text(json.dumps(record))
+    (site.drop.folders / '.work/version').unlink()
     site.partner.transfer(site.report(order, Report(UNKNOWN, 'gone')))
     [status] = site.drop.once().statuses('p')
     assert status['state'] == 'member-failed' and status['delivered-to'] == record['delivered-to']

@@ -60,6 +60,8 @@ static json_t *stored_result(const json_t *report, const json_t *result)
 
     for (size_t i = 0; i < sizeof(copied) / sizeof(*copied); i++)
         json_object_set(stored, copied[i], json_object_get(result, copied[i]));
+    if (json_object_get(result, "redirections"))
+        json_object_set_new(stored, "redirected", json_true());
     return stored;
 }
 
@@ -146,6 +148,7 @@ static struct mts_reported_result read_result(const json_t *result)
         .number = x4_json_int(result, "number"),
         .is_about_member = x4_json_flag(result, "member"),
         .list = x4_json_text(result, "list"),
+        .has_redirection_history = x4_json_flag(result, "redirected"),
     };
 
     if (!x4_json_flag(result, "delivered"))
