@@ -121,3 +121,7 @@ def test_the_last_release_takes_over_converted_folders_and_hands_them_back(world
             wait_for(lambda: set(drop.once().states('carl')) == {'not-delivered'}, 'the report is applied')
         assert {path.name: path.read_bytes() for path in drop.folders.glob('carl/failed/*')} == sent
         assert len(drop.statuses('carl')) == len(sent)
+        for record in drop.folders.glob('.work/followed/*'):
+            os.utime(record, (1, 1))
+        drop.once()
+        assert len(drop.names('.work/submitted')) == len(drop.names('.work/followed')) < len(sent)

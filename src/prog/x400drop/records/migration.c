@@ -175,10 +175,15 @@ static int migrate_if_note(struct drop *d, int folder, const char *name, void *u
 
 /* Up to release 0.6, the name of the index file depended on how the domain was spelled. Releases
  * 0.7 and 0.8 wrote both files. */
+struct path migration_old_index_path(const char *mts_id)
+{
+    return path_of(SUBMITTED "/%016llx",
+                   (unsigned long long)hash_caseless(HASH_START, slice_str(mts_id)));
+}
+
 static int migrate_index(struct drop *d, const char *mts_id)
 {
-    const struct path old_path = path_of(
-        SUBMITTED "/%016llx", (unsigned long long)hash_caseless(HASH_START, slice_str(mts_id)));
+    const struct path old_path = migration_old_index_path(mts_id);
     const struct path path = submission_index_path(mts_id);
     struct stat about;
     const int error = file_stat(d->context, old_path, &about);
