@@ -8,8 +8,8 @@
 #define SQL_IS_ARRIVAL "action IN ('transfer-in', 'submitted', 'refused', 'report-made')"
 
 /* An arrival comes with fewer other records than this, because a message with many recipients can
- * have hundreds of both. */
-enum { STORE_OTHERS_LIMIT = 32 };
+ * have hundreds of both. A shared store sends many arrivals at once, so its limit is lower. */
+enum { STORE_OTHERS_LIMIT = 1024, STORE_SHARED_OTHERS_LIMIT = 32 };
 
 struct store_arrival {
     struct store_track record;

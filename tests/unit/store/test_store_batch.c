@@ -7,6 +7,7 @@
 #include "store/arrivals.h"
 #include "store/batch.h"
 #include "store/inspect.h"
+#include "store/shared.h"
 #include "store/txn.h"
 
 #include <stdio.h>
@@ -126,10 +127,10 @@ static void put_track(struct store_txn *txn, const char *mts_id, const char *act
                                                .detail = SLICE_LIT("{}")});
 }
 
-static void put_arrivals(struct store_txn *txn)
+static void put_arrivals(struct store_txn *txn, int limit)
 {
     static const char *const ids[] = {"[x;a]", "[x;b]", "[x;c]", "[x;d]", "[x;e]", "[x;f]"};
-    static const int others[] = {STORE_OTHERS_LIMIT, 2, STORE_OTHERS_LIMIT - 1, 99, 99, 0};
+    const int others[] = {limit, 2, limit - 1, limit + 67, limit + 67, 0};
 
     for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++)
         put_track(txn, ids[i], "transfer-in");
@@ -158,15 +159,18 @@ static bool say_arrival(void *ctx, const struct store_arrival *arrival)
 static void arrivals_come_with_a_limited_number_of_other_records(void **state)
 {
     struct fixture *f = *state;
+    const int limit = store_is_shared(f->store) ? STORE_SHARED_OTHERS_LIMIT : STORE_OTHERS_LIMIT;
     struct told all = {.count = 0}, two = {.stop_after = 2};
+    char expected[100];
 
-    COMMIT_OK(f, put_arrivals(txn));
+    snprintf(expected, sizeof(expected),
+             "[x;f] 0+0 [x;e] many [x;d] many [x;c] %d+0 [x;b] 2+1 [x;a] many ", limit - 1);
+    COMMIT_OK(f, put_arrivals(txn, limit));
     assert_int_equal(store_scan_arrivals(f->store, INT64_MAX, true, say_arrival, &two), X4_OK);
     assert_int_equal(store_scan_arrivals(f->store, INT64_MAX, true, say_arrival, &all), X4_OK);
     assert_true(two.count == 2 && all.count == 6);
     if (f->params.engine != &engine_memory) /* That engine never supplies the other records. */
-        assert_string_equal(all.text,
-                            "[x;f] 0+0 [x;e] many [x;d] many [x;c] 31+0 [x;b] 2+1 [x;a] many ");
+        assert_string_equal(all.text, expected);
 }
 
 static void put_entries(struct store_txn *txn)

@@ -132,7 +132,7 @@ static struct pg_cursor select_rows(struct engine *engine, const struct scan *s)
     switch (s->kind) {
     case SCAN_ARRIVALS:
         return pg_cursor(engine, sql,
-                         PG_VALUES({s->id}, {s->with_others ? STORE_OTHERS_LIMIT : 0}));
+                         PG_VALUES({s->id}, {s->with_others ? STORE_SHARED_OTHERS_LIMIT : 0}));
     case SCAN_EVENTS: return select_events(engine, s->events);
     case SCAN_NOTES: return select_notes(engine, s->notes);
     case SCAN_MAILBOXES: return pg_cursor(engine, sql, PG_VALUES({.b = s->name}, {s->limit}));
