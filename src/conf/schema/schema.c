@@ -257,7 +257,8 @@ static const struct conf_attribute server_attributes[] = {
       "no limit",
       .usual = {1, 1000}),
     A("minimum-free-disk", INT, 0, KIB_MAX, "10", "MiB", LIVE, 0,
-      "Free disk space below which no new messages are accepted", .usual = {1, 200 * 1024}),
+      "Disk space that x400d leaves free. It refuses new messages up to 5 MiB before that",
+      .usual = {1, 200 * 1024}),
     A("disk-alarm", INT, 0, 50, "10", "%", LIVE, 0,
       "Raise an alert if less than this percentage of the store's disk is free. With PostgreSQL, "
       "database-limit counts as the disk size. If you leave this unset, 50 GiB of free space is "
