@@ -221,7 +221,7 @@ OF_CLUSTERS = {
     'a silent node is taken late': [
         ('src/mta/active/members.c', '? STORE_DEAD_MS :', '? 3 * STORE_DEAD_MS :')],
     'each node has the whole limit of calls': [
-        ('src/connector/x400/state/incoming_limit.c', '(int)x400_incoming_limit(c)', '99')],
+        ('src/connector/x400/state/incoming_limit.c', '(int)s->limit', '99')],
 }
 OF_USERS_IN_CLUSTERS = {
     'users at other nodes are not told of mail': [
