@@ -35,8 +35,8 @@ def put(drop, partner, name, octets=None):
     os.utime(path, (int(clock.now()),) * 2)
 
 
-def killed(drop, **fault):
-    return drop.run('--once', LD_PRELOAD=f'{os.environ["LD_PRELOAD"]} {FAULTY}', **fault)[0] == -9
+def killed(drop, library=FAULTY, **fault):
+    return drop.run('--once', LD_PRELOAD=f'{os.environ["LD_PRELOAD"]} {library}', **fault)[0] == -9
 
 
 def states(drop):

@@ -10,7 +10,7 @@ import shutil
 import pytest
 
 import harness.drop
-from harness.drop import X400DROP, edifact
+from harness.drop import FAULTY, X400DROP, edifact
 from harness.mta import BUILD, wait_for
 from upgrade import drop as recorded, drop_history, provider, recording
 from upgrade.drop import content, killed, put
@@ -40,7 +40,7 @@ def assert_one_result_after_any_kill(mta, drop):
     assert json.loads(after['.work/version']) == {'version': 1}
     for step in itertools.count(1):
         start_from_original()
-        assert killed(drop, KILL_AT=str(step))
+        assert killed(drop, FAULTY, KILL_AT=str(step))
         was_complete = records(drop) == after
         drop.run('--once')
         assert records(drop) == after, step
