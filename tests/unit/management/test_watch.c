@@ -611,8 +611,9 @@ static void test_nothing_is_written_while_nothing_happens(void **state)
 {
     (void)state;
     start("enabled: false", "");
-    pair_advance(p, HOUR);
-    assert_int_equal(notes, 1); /* since when a new store has had no backup */
+    pair_advance(p, 2 * HOUR);
+    /* Since when a new store has had no backup, and since when each MTA writes no former keys. */
+    assert_int_equal(notes, 1 + 2);
     notes = clock_notes = 0;
     pair_advance(p, 2 * HOUR);
     assert_int_equal(notes, 0);
