@@ -109,10 +109,11 @@ int message_id_add_tag(struct slice id, struct slice seed, struct buf *out)
 
 bool message_id_is_tagged(struct slice id)
 {
-    const struct slice end = id.len > TAGGED_END ? slice_from(id, id.len - TAGGED_END) : SLICE_NONE;
-
-    return slice_has_prefix(end, "@") && scan_has_only(slice_sub(end, 1, TAG_LEN), SCAN_ALNUM) &&
-           scan_is(slice_from(end, 1 + TAG_LEN), ".MHS");
+    if (id.len <= TAGGED_END || id.p[id.len - TAGGED_END] != '@')
+        return false;
+    id = slice_from(id, id.len - TAGGED_END + 1);
+    return scan_has_only(slice_sub(id, 0, TAG_LEN), SCAN_ALNUM) &&
+           scan_is(slice_from(id, TAG_LEN), ".MHS");
 }
 
 /* RFC 2156 4.7.3.3 */
