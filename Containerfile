@@ -1,8 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 # An MTA that keeps all its data in one volume. docs/guide/container.md explains how to build and run it.
+# All three images must be of the same Debian release, because the programs use its libraries.
 ARG BASE=debian:13-slim
+ARG GCC=gcc:16-trixie
+ARG NODE=node:26-trixie-slim
 
-FROM $BASE AS build
+FROM $NODE AS node
+
+FROM $GCC AS build
+COPY --from=node /usr/local /usr/local
 WORKDIR /src
 # Install the packages first, so that this layer stays cached when the source changes.
 COPY tools/deps tools/progress tools/

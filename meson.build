@@ -2,10 +2,14 @@ project('x400d', 'c',
   version: '0.9.0~dev',
   license: 'Apache-2.0',
   meson_version: '>= 0.61',
-  default_options: ['c_std=gnu17', 'warning_level=3', 'buildtype=debugoptimized', 'b_ndebug=false',
-                    'sysconfdir=/etc'])
+  default_options: ['warning_level=3', 'buildtype=debugoptimized', 'b_ndebug=false', 'sysconfdir=/etc'])
 
 cc = meson.get_compiler('c')
+assert(cc.version().version_compare(cc.get_id() == 'clang' ? '>= 22' : '>= 16'),
+  'x400d needs GCC 16 or clang 22, but the C compiler is @0@ @1@. Put a newer one first in PATH, or set CC'.format(
+    cc.get_id(), cc.version()))
+# The option c_std accepts this value only from Meson 1.4 on.
+add_project_arguments('-std=gnu23', language: 'c')
 add_project_arguments(cc.get_supported_arguments(
     '-Wconversion', '-Wshadow', '-Wformat=2', '-Wstrict-prototypes', '-Wmissing-prototypes',
     '-Wold-style-definition', '-Wpointer-arith', '-Wcast-qual', '-Wcast-align', '-Wvla', '-Wundef',
@@ -22,10 +26,6 @@ endif
 inlining = get_option('b_sanitize') == 'address,undefined' ? ['-O2'] : []
 # For the programs and the API, whose code takes longer to optimise with the checks than its tests run.
 seldom_run = get_option('b_sanitize') == 'address,undefined' ? ['-O0'] : []
-# The ThreadSanitizer of gcc 12 does not know this call, and would take what it guards for unguarded.
-if get_option('b_sanitize') == 'thread'
-  add_project_arguments('-Dpthread_mutex_clocklock(mutex,clock,until)=pthread_mutex_lock(mutex)', language: 'c')
-endif
 # Counting atomically, as gcc does with threads, takes longer than the tests themselves; only whether a line
 # has run is of interest. Nor are the lines of the tests.
 if get_option('b_coverage')

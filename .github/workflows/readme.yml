@@ -9,14 +9,10 @@ permissions:
 
 jobs:
   debian:
-    strategy:
-      fail-fast: false
-      matrix:
-        release: [12, 13]
     runs-on: ubuntu-latest
     timeout-minutes: 45
     container:
-      image: debian:${{ matrix.release }}
+      image: gcc:16-trixie
       options: --init # Without an init process, daemons that have ended would remain as zombies.
     env:
       WERROR: 'yes'

@@ -21,7 +21,7 @@ Summary:        X.400 message transfer agent for TCP/IP networks and clusters
 License:        Apache-2.0 AND MIT
 Source0:        %{name}-%{version}.tar.xz
 
-BuildRequires:  gcc
+BuildRequires:  gcc >= 16
 BuildRequires:  libunistring-devel
 BuildRequires:  meson >= 0.61
 BuildRequires:  pkgconfig(expat)

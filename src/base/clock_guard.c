@@ -214,7 +214,7 @@ struct slice clock_guard_save(struct clock_guard *g, char text[CLOCK_GUARD_TEXT]
     };
     size_t len = 0;
 
-    _Static_assert(SAVED_COUNT * sizeof("-9223372036854775808") + 2 <= CLOCK_GUARD_TEXT, "room");
+    static_assert(SAVED_COUNT * sizeof("-9223372036854775808") + 2 <= CLOCK_GUARD_TEXT, "room");
     for (size_t i = 0; i < SAVED_COUNT; i++)
         len += (size_t)snprintf(text + len, CLOCK_GUARD_TEXT - len, "%c%" PRId64, i ? ',' : '[',
                                 values[i]);

@@ -16,7 +16,6 @@
 #include "base/slice.h"
 #include "base/units.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

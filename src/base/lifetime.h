@@ -4,7 +4,6 @@
  * of ACME clients, are normally due when a third is left. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The longest warning period for a certificate or a token: 21 days */

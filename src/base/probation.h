@@ -8,7 +8,6 @@
  * refuses several, and is trusted again as soon as it accepts one. Times are monotonic. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

@@ -4,7 +4,6 @@
  * their defaults for a missing unit, time zone or sign. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Parses a quantity and converts it to `unit`, such as "s", "KiB" or "s/KiB". The text may be a

@@ -20,7 +20,7 @@ struct tar_header { /* POSIX.1-1988, "ustar" */
     char rest[235];
     char mark[12]; /* unused by tar */
 };
-_Static_assert(sizeof(struct tar_header) == TAR_BLOCK, "a header is a block");
+static_assert(sizeof(struct tar_header) == TAR_BLOCK, "a header is a block");
 
 /* Computes the checksum of a header, in which the checksum field itself counts as blanks. */
 unsigned tar_sum(const struct tar_header *h);

@@ -3,7 +3,6 @@
  * in each period. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Counts one occurrence, and returns the earliest time at which the next one is allowed. next_ms is

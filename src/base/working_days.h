@@ -4,7 +4,6 @@
  * host's time zone, like the days of a connector's schedule. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A zeroed struct means that every day is a working day. */

@@ -5,7 +5,6 @@
  * daemon/ calls them all in the right order. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The process's memory holds passwords. So unless shown is set, nobody but root may look into it,

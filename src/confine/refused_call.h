@@ -9,7 +9,6 @@
 
 #include <errno.h>
 #include <seccomp.h>
-#include <stdbool.h>
 
 /* The default filter action. The SIGSYS handler must know which register holds a system call's
  * result. On other architectures the call fails without being logged. */

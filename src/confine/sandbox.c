@@ -150,7 +150,7 @@ static bool confine(void)
 }
 
 /* The first octet that a sandbox writes says that it is confined and ready. */
-static _Noreturn void run_confined(int fd, int file)
+[[noreturn]] static void run_confined(int fd, int file)
 {
     keep_only(fd, file);
     if (!keeps_stderr)
@@ -166,7 +166,7 @@ struct fd_message {
     struct msghdr message;
     struct iovec data;
     char octet;
-    _Alignas(struct cmsghdr) char control[CMSG_SPACE(2 * sizeof(int))];
+    alignas(struct cmsghdr) char control[CMSG_SPACE(2 * sizeof(int))];
 };
 
 static struct cmsghdr *fd_message_init(struct fd_message *p)
@@ -219,7 +219,7 @@ static void await_request(int refused_calls)
 
 /* The fork server ends when the program closes its end of the connection. It ignores signals to the
  * whole process group, because the program may still have work to finish. */
-static _Noreturn void run_fork_server(int from)
+[[noreturn]] static void run_fork_server(int from)
 {
     int refused_calls;
 

@@ -42,7 +42,7 @@ struct daemon_command {
  * --help, --version or a usage error. */
 void daemon_begin(struct daemon_command *command, int argc, char **argv);
 /* Exits with a usage error, for example because of conflicting options. */
-_Noreturn void daemon_refuse_usage(const struct daemon_command *command);
+[[noreturn]] void daemon_refuse_usage(const struct daemon_command *command);
 
 /* ---- startup - ------------------------------------------------------------------------------- */
 

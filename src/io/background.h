@@ -4,8 +4,6 @@
  * because that aborts the process if it cannot make its threads. */
 #pragma once
 
-#include <stdbool.h>
-
 struct background;
 
 /* wake(ctx) is called on the background thread whenever a task is finished; it has to make the loop

@@ -49,7 +49,7 @@ static const char *read_whole(int fd, struct buf *out)
  * name service, whose modules may make system calls that the daemon has given up. */
 static const char *denial(void)
 {
-    static _Thread_local char text[DENIAL_TEXT];
+    static thread_local char text[DENIAL_TEXT];
     const uid_t uid = geteuid();
     FILE *users = fopen("/etc/passwd", "re");
     struct passwd entry, *user = NULL;

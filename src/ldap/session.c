@@ -35,7 +35,7 @@ enum { PAGE = 500, READ_MAX = 8 * CONF_FILE_MAX, VALUE_COST = 100, ANSWER_COST =
 /* clang-format on */
 
 static struct {
-#define POINTER(name) __typeof__(name) *(name);
+#define POINTER(name) typeof(name) *(name);
     FUNCTIONS(POINTER)
 } lib;
 

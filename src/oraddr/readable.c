@@ -115,8 +115,8 @@ static struct slice text_of(const struct or_attributes *all, enum or_attr attr)
     return text;
 }
 
-_Thread_local const char *(*or_user_letters)(void *table, const char *address);
-_Thread_local void *or_user_table;
+thread_local const char *(*or_user_letters)(void *table, const char *address);
+thread_local void *or_user_table;
 
 static struct slice aftn_address_from_table(const struct or_attributes *all)
 {

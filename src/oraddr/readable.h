@@ -8,8 +8,8 @@ struct or_address;
 
 /* An optional per-thread callback that looks up an O/R address (in OR_TEXT_A form) in the AFTN user
  * table. It returns the AFTN address, or NULL. */
-extern _Thread_local const char *(*or_user_letters)(void *table, const char *address);
-extern _Thread_local void *or_user_table;
+extern thread_local const char *(*or_user_letters)(void *table, const char *address);
+extern thread_local void *or_user_table;
 
 /* Appends a text that may contain O/R addresses in the form of RFC 2156 (OR_TEXT_B), with
  * "/DD.RFC-822=fred@x/" in place of "/DD.RFC-822=fred(a)x/". Each address still parses to the same

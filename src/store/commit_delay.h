@@ -12,7 +12,6 @@
  * least two must have been pending together just before. Times are nanoseconds of any clock. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { COMMIT_DELAY_MAX_NS = 10 * 1000 * 1000 }; /* upper limit, even after a very slow commit */

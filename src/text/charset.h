@@ -12,7 +12,6 @@
 #include "base/slice.h"
 #include "text/utf8.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* These numbers are stored, so they cannot change. */

@@ -3,7 +3,6 @@
  * untrusted text into terminals, logs or file names uses this to filter them out. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Returns true for C0, DEL and C1, which can send commands to a terminal; for the Unicode line and

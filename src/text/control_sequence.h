@@ -4,7 +4,6 @@
  * followed by parameters, intermediate octets and a final octet. Private to text/. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum sequence_state {

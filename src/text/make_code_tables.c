@@ -2,7 +2,6 @@
 /* A step of the build: prints the tables of code_tables.h as C, from what iconv makes of each place
  * in each set. It fails if the C library lacks a set. */
 #include <iconv.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -31,7 +31,7 @@ struct sender {
     pn_rwbytes_t buffer;
 };
 
-static _Noreturn void fail(const char *what, const char *reason)
+[[noreturn]] static void fail(const char *what, const char *reason)
 {
     fprintf(stderr, "amqp_sender: %s: %s\n", what, reason ? reason : "no reason was given");
     exit(1);

@@ -4,7 +4,6 @@
  * of CPU, so that other work on the machine does not count, and of the clock. */
 #include <dlfcn.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/epoll.h>

@@ -4,7 +4,6 @@
  * JUMP_AT_RUN, counted from when the file JUMP_TRIGGER appears. */
 #include <dlfcn.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -24,7 +23,7 @@ int MHD_run(void *daemon)
 {
     static long runs;
     const bool is_triggered = access(getenv("JUMP_TRIGGER"), F_OK) == 0;
-    __typeof__(MHD_run) *true_run;
+    typeof(MHD_run) *true_run;
 
     *(void **)&true_run = dlsym(RTLD_NEXT, __func__);
     if (is_triggered && ++runs == strtol(getenv("JUMP_AT_RUN"), NULL, 10))

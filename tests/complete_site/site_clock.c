@@ -17,7 +17,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -44,15 +43,15 @@ struct jumps {
 };
 
 static const volatile struct jumps *jumps;
-static __typeof__(poll) *true_poll;
-static __typeof__(sigtimedwait) *true_sigtimedwait;
-static __typeof__(pthread_cond_clockwait) *true_clockwait, *unshifted_clockwait;
-static __typeof__(fstat64) *true_fstat;
-static __typeof__(fstatat64) *true_fstatat;
+static typeof(poll) *true_poll;
+static typeof(sigtimedwait) *true_sigtimedwait;
+static typeof(pthread_cond_clockwait) *true_clockwait, *unshifted_clockwait;
+static typeof(fstat64) *true_fstat;
+static typeof(fstatat64) *true_fstatat;
 static int64_t (*true_tick)(void *, int64_t);
-static __typeof__(uv_now) *true_uv_now;
-static __typeof__(uv_update_time) *true_update_time;
-static __typeof__(uv_timer_start) *true_timer_start;
+static typeof(uv_now) *true_uv_now;
+static typeof(uv_update_time) *true_update_time;
+static typeof(uv_timer_start) *true_timer_start;
 static bool is_x400d;
 
 int64_t pn_transport_tick(void *transport, int64_t now_ms);
@@ -214,7 +213,7 @@ int64_t pn_transport_tick(void *transport, int64_t now_ms)
 
 int clock_gettime(clockid_t clock, struct timespec *now)
 {
-    static __typeof__(clock_gettime) *shifted_clock;
+    static typeof(clock_gettime) *shifted_clock;
     /* libmicrohttpd times idle API connections with the coarse clock. */
     const bool is_monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE;
 

@@ -11,6 +11,7 @@ import re
 STORED = 'stored'
 
 BREAKS = {
+    'Building needs GCC 16 and Node.js 26': [],
     'A less specific route is never a backup route': [
         *((part, 'backup-routes') for part in ('classes', 'json', STORED)),
         ('api', 'diverted-to')],

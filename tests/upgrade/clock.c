@@ -7,7 +7,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -18,8 +17,8 @@
 #include <uv.h>
 
 static int (*true_clock)(clockid_t, struct timespec *);
-static __typeof__(pthread_cond_clockwait) *true_clockwait;
-static __typeof__(epoll_pwait) *true_epoll_pwait;
+static typeof(pthread_cond_clockwait) *true_clockwait;
+static typeof(epoll_pwait) *true_epoll_pwait;
 static long fixed_shift_s, first_shift_s, adopted_shift_s;
 static bool shifts_uptime, is_forked;
 static const long no_shifts_s[3];
@@ -62,12 +61,12 @@ __attribute__((constructor)) static void prepare(void)
     *(void **)&true_clock = dlsym(RTLD_NEXT, "clock_gettime");
 }
 
-static _Thread_local uv_loop_t *running_loop;
-static __typeof__(uv_update_time) *update_loop_time;
+static thread_local uv_loop_t *running_loop;
+static typeof(uv_update_time) *update_loop_time;
 
 int uv_run(uv_loop_t *loop, uv_run_mode mode)
 {
-    __typeof__(uv_run) *true_run;
+    typeof(uv_run) *true_run;
     int result;
 
     *(void **)&true_run = dlsym(RTLD_NEXT, __func__);
@@ -157,7 +156,7 @@ int pthread_cond_timedwait(pthread_cond_t *restrict cond, pthread_mutex_t *restr
                            const struct timespec *restrict abstime)
 {
     const struct timespec deadline = unshifted(abstime);
-    __typeof__(pthread_cond_timedwait) *true_wait;
+    typeof(pthread_cond_timedwait) *true_wait;
 
     *(void **)&true_wait = dlsym(RTLD_NEXT, __func__);
     return true_wait(cond, mutex, &deadline);
@@ -174,7 +173,7 @@ int pthread_cond_clockwait(pthread_cond_t *restrict cond, pthread_mutex_t *restr
 int pthread_timedjoin_np(pthread_t th, void **thread_return, const struct timespec *abstime)
 {
     const struct timespec deadline = unshifted(abstime);
-    __typeof__(pthread_timedjoin_np) *true_join;
+    typeof(pthread_timedjoin_np) *true_join;
 
     *(void **)&true_join = dlsym(RTLD_NEXT, __func__);
     return true_join(th, thread_return, &deadline);

@@ -142,7 +142,7 @@ def decoder_targets(build: str) -> list[str]:
 
 
 def fixed_addresses() -> list[str]:
-    """The sanitizers of gcc 12 crash at start on kernels that spread mappings over more than 28 bits."""
+    """Sanitizers can fail at start on kernels that spread mappings over more than 28 bits."""
     command = ['setarch', '--addr-no-randomize']
     return command if subprocess.run([*command, 'true'], capture_output=True).returncode == 0 else []
 

@@ -45,7 +45,7 @@ enum {
 /* clang-format on */
 
 static struct {
-#define POINTER(name) __typeof__(curl_##name) *(name);
+#define POINTER(name) typeof(curl_##name) *(name);
     LIBCURL_FUNCTIONS(POINTER)
 } curl;
 

@@ -13,7 +13,6 @@
 #pragma once
 
 #include <jansson.h>
-#include <stdbool.h>
 
 bool rounds_needs_two(const json_t *request);
 /* new_id is the ID that a new job gets on all nodes. Both functions return NULL if out of

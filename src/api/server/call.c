@@ -11,7 +11,7 @@
 
 #include <assert.h>
 
-_Static_assert((int)ROUTE_DN_MAX == (int)CONF_DN_MAX, "a path holds every name");
+static_assert((int)ROUTE_DN_MAX == (int)CONF_DN_MAX, "a path holds every name");
 
 static void refer_to_console(struct request *request)
 {

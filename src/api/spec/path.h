@@ -3,7 +3,6 @@
  * route, such as /v1/mailboxes{dn}/{id}. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { ROUTE_DN_MAX = 512 };

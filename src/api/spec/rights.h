@@ -3,8 +3,6 @@
  * that stands for a set of them. x400-admin and x400d both check them. */
 #pragma once
 
-#include <stdbool.h>
-
 enum api_right {
     API_VIEW = 1,      /* state, envelopes, events, the directory without passwords */
     API_CONTENTS = 2,  /* mailboxes and the contents of messages */

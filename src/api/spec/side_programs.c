@@ -71,4 +71,4 @@ const struct side_program side_programs[] = {
 /* clang-format on */
 
 const size_t side_program_count = sizeof(side_programs) / sizeof(*side_programs);
-_Static_assert(sizeof(side_programs) <= SIDE_PROGRAMS_MAX * sizeof(*side_programs), "too many");
+static_assert(sizeof(side_programs) <= SIDE_PROGRAMS_MAX * sizeof(*side_programs), "too many");

@@ -4,7 +4,6 @@
  * from this list. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { SIDE_CONSOLE = 0 /* index in side_programs[] */, SIDE_PROGRAMS_MAX = 16 };

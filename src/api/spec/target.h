@@ -4,7 +4,6 @@
  * and the number of its parameters. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { API_PARAMETERS_MAX = 128 };

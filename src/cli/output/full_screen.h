@@ -3,8 +3,6 @@
  * restored on exit, even if a signal ends the program. */
 #pragma once
 
-#include <stdbool.h>
-
 /* Takes over the terminal. Returns false if standard input or output is not a capable terminal;
  * screen_line() then simply prints its lines. */
 bool screen_open(void);

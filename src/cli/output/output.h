@@ -9,7 +9,6 @@
 #include "text/text_file.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -176,7 +176,7 @@ const struct conf_object *directory_next_of(const struct directory *directory, u
 {
     const struct sorted *objects = &directory->objects;
     /* Where this thread has found its last result. It is a guess, which saves a search. */
-    static _Thread_local struct sorted_at last;
+    static thread_local struct sorted_at last;
     const bool found = after && (sorted_get(objects, last) == after ||
                                  sorted_find(objects, after->dn, compare_dn, &last));
 

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { CONF_ERRORS = 25, CONF_ERROR_TEXT = 1024 };

@@ -2,7 +2,6 @@
 /* Checks whether a service can see a path from its node configuration file under systemd. */
 #pragma once
 
-#include <stdbool.h>
 #include <string.h>
 
 static inline bool conf_path_is_below(const char *path, const char *directory)

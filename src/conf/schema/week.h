@@ -3,7 +3,6 @@
  * Which zone they are in is the reader's business; here is no clock. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { CONF_DAY_MINUTES = 24 * 60, CONF_WEEK_MINUTES = 7 * CONF_DAY_MINUTES };

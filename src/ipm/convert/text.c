@@ -15,7 +15,7 @@ struct recoder {
     struct text_decoder from;
     struct speller to;
 };
-_Static_assert(sizeof(struct recoder) <= IPM_FILTER_STATE_MAX, "a block keeps this state");
+static_assert(sizeof(struct recoder) <= IPM_FILTER_STATE_MAX, "a block keeps this state");
 
 struct ipm_recoding {
     struct ipm_located part;

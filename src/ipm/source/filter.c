@@ -35,7 +35,7 @@ static int run(const struct ipm_filter *filter, const struct ipm_source *in, uin
 static int read_block(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
 {
     struct block b = *(const struct block *)ctx;
-    _Alignas(max_align_t) uint8_t state[IPM_FILTER_STATE_MAX];
+    alignas(max_align_t) uint8_t state[IPM_FILTER_STATE_MAX];
     struct buf octets;
     struct slice part;
     int error;

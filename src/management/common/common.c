@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "management/common/context.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 
 struct mta *control_mta(const struct control *c)
@@ -85,7 +86,7 @@ void control_add_figures(json_t *sum, const json_t *more)
         else if (json_is_integer(value) && strcmp(name, "newest-ms") == 0)
             json_integer_set(own, a > b ? a : b);
         else if (json_is_integer(value) &&
-                 (strcmp(name, "oldest-ms") == 0 || !__builtin_add_overflow(a, b, &both)))
+                 (strcmp(name, "oldest-ms") == 0 || !ckd_add(&both, a, b)))
             json_integer_set(own, both);
     }
 }

@@ -15,6 +15,7 @@
 #include "store/shared.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -105,7 +106,7 @@ void series_row_add(struct series_row *to, const struct series_row *row)
     for (int i = SERIES_OCTETS_IN; i < SERIES_COLUMNS; i++) {
         if (i == SERIES_LONGEST_DELAY_MS)
             continue;
-        if (__builtin_add_overflow(to->column[i], row->column[i], &to->column[i]))
+        if (ckd_add(&to->column[i], to->column[i], row->column[i]))
             to->column[i] = INT64_MAX;
     }
     if (row->column[SERIES_LONGEST_DELAY_MS] > to->column[SERIES_LONGEST_DELAY_MS])

@@ -19,7 +19,7 @@
 #define TOPIC SLICE_LIT("namesakes")
 
 enum { KEY_MAX = CONF_DN_MAX + sizeof("|9223372036854775807") };
-_Static_assert((int)KEY_MAX <= (int)LIMIT_ORADDR_TEXT, "the store takes the key");
+static_assert((int)KEY_MAX <= (int)LIMIT_ORADDR_TEXT, "the store takes the key");
 
 static struct slice key_of(const char *dn, int64_t revision, char key[KEY_MAX])
 {

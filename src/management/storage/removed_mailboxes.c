@@ -24,8 +24,8 @@
 #include <stdlib.h>
 
 enum { NAMES_AT_ONCE = 64 };
-_Static_assert((int)ORPHANS_NAME_MAX <= (int)LIMIT_ORADDR_TEXT,
-               "the store takes the name of a system mailbox");
+static_assert((int)ORPHANS_NAME_MAX <= (int)LIMIT_ORADDR_TEXT,
+              "the store takes the name of a system mailbox");
 
 /* ---- changes of the directory ---------------------------------------------------------------- */
 

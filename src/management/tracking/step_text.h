@@ -4,7 +4,6 @@
 #pragma once
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Adds "text" and "tone" to a TrackRecord (api/spec/types/events.d.ts). The caller must specify
  * whether the record is about a report, because the record does not contain that information. */

@@ -3,8 +3,6 @@
  * interpersonal messages it accepts. A zeroed struct means that it accepts everything. */
 #pragma once
 
-#include <stdbool.h>
-
 /* Says when content type 22 (interpersonal messages of 1988) is converted to type 2 (1984). These
  * numbers are stored, and must not change. */
 enum mta_downgrade { MTA_DOWNGRADE_WITH_P1, MTA_DOWNGRADE_ALWAYS, MTA_DOWNGRADE_NEVER };

@@ -18,7 +18,7 @@ enum {
     PRESERVES_TEXT = 1 << 28,
     KEEPS_UNCONVERTIBLE = 1 << 29,
 };
-_Static_assert(1 << (CHARSET_COUNT - 1) <= SETS_MASK, "every character set has a bit");
+static_assert(1 << (CHARSET_COUNT - 1) <= SETS_MASK, "every character set has a bit");
 
 /* Reading a connector's attributes costs too much to do it for each message. */
 static struct mta_capabilities capabilities_of(const struct mta *mta, struct mta_queue *queue)

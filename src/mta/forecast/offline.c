@@ -22,9 +22,9 @@ struct mta_offline_router {
 
 /* The event loop writes to the caches at the end of the settings, so each router has its own. */
 #define SHARED_SETTINGS offsetof(struct mta_settings, senders)
-_Static_assert(SHARED_SETTINGS + (MTA_SENDERS + 1) * sizeof(struct conf_sender) ==
-                   sizeof(struct mta_settings),
-               "the caches of senders must be the last members of the settings");
+static_assert(SHARED_SETTINGS + (MTA_SENDERS + 1) * sizeof(struct conf_sender) ==
+                  sizeof(struct mta_settings),
+              "the caches of senders must be the last members of the settings");
 
 static int64_t message_time(struct io *clock)
 {

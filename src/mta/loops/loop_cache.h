@@ -7,7 +7,6 @@
 
 #include "mta/core/digest.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 /* Describes why an item was not sent, and what should happen to it next. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum mta_failure {

@@ -20,7 +20,6 @@
 #include "mta/queue/peer_profile.h"
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Order of sending: urgent messages, reports and probes first (R7.1). */

@@ -50,7 +50,7 @@ static bool is_same_file(int fd, const char *path)
     return ours.st_dev == named.st_dev && ours.st_ino == named.st_ino;
 }
 
-_Noreturn static void run_remover(const char *path, int file, int pipe_end)
+[[noreturn]] static void run_remover(const char *path, int file, int pipe_end)
 {
     char unused;
 

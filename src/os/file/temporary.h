@@ -5,7 +5,6 @@
  * system call filter forbids new processes. */
 #pragma once
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct temporary {

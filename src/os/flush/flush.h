@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <linux/magic.h>
-#include <stdbool.h>
 #include <sys/vfs.h>
 #include <sys/xattr.h>
 

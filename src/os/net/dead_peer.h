@@ -11,7 +11,6 @@
  * On a descriptor that is not a TCP socket, the peer is never considered dead. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

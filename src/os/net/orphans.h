@@ -3,8 +3,6 @@
  * an "orphan" can deliver old data after the next process has sent newer data. */
 #pragma once
 
-#include <stdbool.h>
-
 /* Returns true if an orphan still has output for the same service as this connected socket: it has
  * the same remote host, and the same port at the end that listens. Returns false if the kernel's
  * table of connections cannot be read. */

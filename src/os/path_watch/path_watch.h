@@ -7,8 +7,6 @@
  * Any thread may call these functions. A NULL watch is always in place. */
 #pragma once
 
-#include <stdbool.h>
-
 enum path_state {
     PATH_IN_PLACE,
     PATH_MISSING,

@@ -9,7 +9,6 @@
 #include "osi/carrier/terms.h"
 #include "osi/rtse/reference.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -35,4 +35,4 @@ void notifiers_close(struct daemon *d);
 
 /* The main loop of a notifier process. Each packet on the socket is a notification, and gets a
  * one-packet reply: "+", or "-" followed by an error message. */
-_Noreturn void notifier_serve(int fd, enum notifier_kind kind, const struct conf_object *node);
+[[noreturn]] void notifier_serve(int fd, enum notifier_kind kind, const struct conf_object *node);

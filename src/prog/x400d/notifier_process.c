@@ -31,7 +31,7 @@ enum { CONNECTION = 3, LOOK_MS = 20, OUTPUT_KEPT = 200, COMMAND_FILES = 1024, CA
 
 /* ---- in a worker ----------------------------------------------------------------------------- */
 
-static _Noreturn void fail(int status, const char *text)
+[[noreturn]] static void fail(int status, const char *text)
 {
     dprintf(STDOUT_FILENO, "%s", text);
     _exit(status);
@@ -51,7 +51,7 @@ static void set_environment(struct slice notification)
         setenv(variables[i][0], x4_json_text_or(json, variables[i][1], ""), 1);
 }
 
-static _Noreturn void become_command(const struct conf_object *node, struct slice notification)
+[[noreturn]] static void become_command(const struct conf_object *node, struct slice notification)
 {
     const char *command = conf_str(node, "notify-command");
     const int input = memfd_create("notification", MFD_CLOEXEC);
@@ -75,7 +75,7 @@ static _Noreturn void become_command(const struct conf_object *node, struct slic
 }
 
 /* Neither the path of the URL nor the body of the answer, which may quote it, is ever printed. */
-static _Noreturn void call_webhook(const struct conf_object *node, struct slice notification)
+[[noreturn]] static void call_webhook(const struct conf_object *node, struct slice notification)
 {
     const struct api_remote remote = {.url = conf_str(node, "notify-webhook"),
                                       .proxy = conf_str(node, "notify-proxy"),
@@ -209,7 +209,7 @@ static void deliver(enum notifier_kind kind, const struct conf_object *node,
 
 /* Stop signals are ignored: the service manager sends them to all of x400d's processes, but the
  * notifier must keep running until x400d exits. */
-_Noreturn void notifier_serve(int fd, enum notifier_kind kind, const struct conf_object *node)
+[[noreturn]] void notifier_serve(int fd, enum notifier_kind kind, const struct conf_object *node)
 {
     static char notification[NOTIFICATION_MAX];
     const int dev_null = open("/dev/null", O_RDWR);

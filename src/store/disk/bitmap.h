@@ -2,7 +2,6 @@
 /* A set of block or page numbers, with a bit for each. Zeroed memory is an empty set. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct bitmap {

@@ -29,8 +29,8 @@
     "PRAGMA wal_autocheckpoint = 0;"
 #define SETUP_READER SETUP_BOTH "PRAGMA cache_size = -1024; PRAGMA query_only = ON;"
 
-_Static_assert((int)LOCK_TEXT <= (int)ENGINE_TEXT && (int)CONTENTS_TEXT <= (int)ENGINE_TEXT,
-               "the writer's text takes those of the lock and of the contents");
+static_assert((int)LOCK_TEXT <= (int)ENGINE_TEXT && (int)CONTENTS_TEXT <= (int)ENGINE_TEXT,
+              "the writer's text takes those of the lock and of the contents");
 
 /* Epochs are seconds since 2020-01-01, so that a restored backup starts above all ids that were
  * used after it was made. An epoch is always greater than all epochs in the database. */

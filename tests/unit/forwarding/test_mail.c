@@ -235,7 +235,7 @@ static void test_a_rule_goes_on_when_the_database_is_back(void **state)
 static bool next_is_gone;
 static int64_t gone_id; /* the entry that was asked for first after that */
 
-__typeof__(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
+typeof(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
 
 int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *wanted,
                           store_row_fn *each, void *ctx)

@@ -34,7 +34,7 @@ static int64_t last_loaded;
 static int64_t deleted_entry; /* as if between the scan and the load */
 static bool is_database, is_asking;
 
-#define DECLARE(name) __typeof__(name) __real_##name, __wrap_##name
+#define DECLARE(name) typeof(name) __real_##name, __wrap_##name
 DECLARE(store_get_rows);
 DECLARE(store_scan_tracks);
 DECLARE(store_is_shared);

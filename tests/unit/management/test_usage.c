@@ -15,7 +15,7 @@
 
 static int64_t objects;
 
-__typeof__(store_scan_objects) __wrap_store_scan_objects;
+typeof(store_scan_objects) __wrap_store_scan_objects;
 
 int __wrap_store_scan_objects(struct store *store, int64_t after, store_object_summary_fn *each,
                               void *ctx)

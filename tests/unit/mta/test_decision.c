@@ -19,7 +19,7 @@
 static unsigned fetches, commits;
 static int read_error; /* of all lookups of digests */
 
-__typeof__(store_find_digests) __real_store_find_digests, __wrap_store_find_digests;
+typeof(store_find_digests) __real_store_find_digests, __wrap_store_find_digests;
 void __real_store_fetch(struct store *store, struct store_fetch *fetch);
 void __wrap_store_fetch(struct store *store, struct store_fetch *fetch);
 void __real_store_commit(struct store_txn **txn, mta_done_fn *done, void *ctx);

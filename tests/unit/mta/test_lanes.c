@@ -19,7 +19,7 @@
 
 static bool commits_fail;
 
-__typeof__(store_commit) __real_store_commit, __wrap_store_commit;
+typeof(store_commit) __real_store_commit, __wrap_store_commit;
 
 /* The store rejects a transaction that refers to objects that do not exist. */
 void __wrap_store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), void *ctx)

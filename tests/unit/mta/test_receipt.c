@@ -17,7 +17,7 @@ enum { BODY_OCTETS = 10000, MESSAGES = 8, THOUSANDS = 2000 };
 
 static unsigned reads_of_rows, fetches, commits, decodings;
 
-__typeof__(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
+typeof(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
 
 int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *wanted,
                           store_row_fn *each, void *ctx)
@@ -26,7 +26,7 @@ int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *w
     return __real_store_get_rows(store, wanted, each, ctx);
 }
 
-__typeof__(store_fetch) __real_store_fetch, __wrap_store_fetch;
+typeof(store_fetch) __real_store_fetch, __wrap_store_fetch;
 
 void __wrap_store_fetch(struct store *store, struct store_fetch *fetch)
 {
@@ -34,7 +34,7 @@ void __wrap_store_fetch(struct store *store, struct store_fetch *fetch)
     __real_store_fetch(store, fetch);
 }
 
-__typeof__(store_commit) __real_store_commit, __wrap_store_commit;
+typeof(store_commit) __real_store_commit, __wrap_store_commit;
 
 void __wrap_store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), void *ctx)
 {
@@ -42,7 +42,7 @@ void __wrap_store_commit(struct store_txn **txn, void (*done)(void *ctx, int res
     __real_store_commit(txn, done, ctx);
 }
 
-__typeof__(mta_mail_take) __real_mta_mail_take, __wrap_mta_mail_take;
+typeof(mta_mail_take) __real_mta_mail_take, __wrap_mta_mail_take;
 
 int __wrap_mta_mail_take(struct mta_mail *mail, struct store *store, const struct store_row *row)
 {

@@ -33,7 +33,7 @@ static struct {
     int64_t unreadable; /* an item that fails every read that it is part of, as in a database */
 } reads;
 
-__typeof__(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
+typeof(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
 
 int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *wanted,
                           store_row_fn *each, void *ctx)

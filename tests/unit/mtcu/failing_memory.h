@@ -2,7 +2,6 @@
 /* Simulates a host that runs out of memory, by wrapping malloc() and realloc(). */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Makes the nth allocation from now fail, counting from 1. Later allocations succeed, because their

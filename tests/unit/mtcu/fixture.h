@@ -9,7 +9,7 @@
 
 #define NOW_MS          INT64_C(1797590107000) /* 261218103507Z */
 #define MUST(condition) ((condition) ? (void)0 : fixture_fail(#condition, __FILE__, __LINE__))
-_Noreturn void fixture_fail(const char *condition, const char *file, int line);
+[[noreturn]] void fixture_fail(const char *condition, const char *file, int line);
 
 enum { FIXTURE_MEMOS = 200 };
 

@@ -68,7 +68,7 @@ int64_t __wrap_clock_wall_ms(void)
     return 1700000000000;
 }
 
-__typeof__(state_get) __real_state_get, __wrap_state_get;
+typeof(state_get) __real_state_get, __wrap_state_get;
 int __wrap_state_get(struct state *s, const struct state_table *table, struct slice key,
                      struct arena *arena, struct slice *value)
 {

@@ -18,7 +18,6 @@
 #include "log/event.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -316,7 +316,7 @@ int amhs_to_letters(const struct amhs_tables *tables, const struct or_address *a
 
 const char *amhs_user_letters(void *tables, const char *address)
 {
-    static _Thread_local struct amhs_mapped mapped;
+    static thread_local struct amhs_mapped mapped;
     struct or_address parsed;
     struct arena arena;
     int error;

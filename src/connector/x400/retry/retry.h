@@ -22,7 +22,6 @@
  * docs/internals/retries.md has the table of all events and delays. Times are monotonic. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* ---- inputs ---------------------------------------------------------------------------------- */

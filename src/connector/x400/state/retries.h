@@ -3,7 +3,6 @@
  * ../retry/retry.h decides when attempts are made. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Kept for as long as an outage is tracked: calling/outage.h. */

@@ -134,7 +134,7 @@ static const struct outcome outcomes[] = {
     {"delivered", "ok", "delivered", "Delivered to"},
     {"", "idle", "unknown", "No delivery status for"},
 };
-_Static_assert(sizeof(outcomes) / sizeof(outcomes[0]) == OUTCOMES, "one count for each");
+static_assert(sizeof(outcomes) / sizeof(outcomes[0]) == OUTCOMES, "one count for each");
 
 static size_t index_of_name(const char *name)
 {

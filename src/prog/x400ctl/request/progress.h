@@ -2,7 +2,6 @@
 /* Shows the progress of a long search on standard error, if that is a terminal. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct progress {

@@ -337,8 +337,8 @@ int folders_open(struct drop *d)
                                                 SUBMITTED, ARRIVED, SEEN};
     int error = folders_open_top(d);
 
-    _Static_assert(1 + sizeof(state_folders) / sizeof(*state_folders) == DROP_WATCHES,
-                   "each folder has a watch");
+    static_assert(1 + sizeof(state_folders) / sizeof(*state_folders) == DROP_WATCHES,
+                  "each folder has a watch");
     if (!error)
         error = watch_folder(d, "", &d->watches[0]);
     umask(0007);

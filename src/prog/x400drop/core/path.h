@@ -2,8 +2,6 @@
 /* Paths and file names, passed by value so that nobody has to free them. */
 #pragma once
 
-#include <stdbool.h>
-
 /* The longest path consists of a partner, one of its folders and a file name. */
 struct path {
     char text[512];

@@ -8,7 +8,6 @@
 #include "prog/x400drop/core/path.h"
 
 #include <expat.h>
-#include <stdalign.h>
 
 enum { BLOCK = 64 * KIB, PLACEHOLDER = 'x' };
 
@@ -27,7 +26,7 @@ struct xml_scan {
 /* ---- the memory of the parser ---------------------------------------------------------------- */
 
 /* Expat passes no context to its allocator, so this is set before each call of the parser. */
-static _Thread_local struct arena *parser_arena;
+static thread_local struct arena *parser_arena;
 
 struct allocation {
     size_t size;

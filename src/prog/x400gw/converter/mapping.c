@@ -8,7 +8,7 @@
 #include "conf/directory/index/gateway.h"
 #include "internet/mixer/configured/configured.h"
 
-_Static_assert((int)MIXER_DIGEST == (int)DIGEST_OCTETS, "the mapping gets the gateway's digests");
+static_assert((int)MIXER_DIGEST == (int)DIGEST_OCTETS, "the mapping gets the gateway's digests");
 
 static int derive(struct settings *s, struct directory *objects, struct why *why)
 {

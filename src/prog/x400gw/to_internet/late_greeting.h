@@ -5,7 +5,6 @@
  * thread may call these functions. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Takes ownership of a connection that has timed out, and may watch it until the deadline. Returns

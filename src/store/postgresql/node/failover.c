@@ -115,7 +115,7 @@ int pg_connect(struct pg_connection *conn)
 {
     static const char *const roles[] = {"writer", "reader",      "watcher",        "keeper",
                                         "bulk",   "reader mail", "reader content", "reader admin"};
-    _Static_assert(sizeof(roles) / sizeof(roles[0]) == PG_ROLES, "each has a name");
+    static_assert(sizeof(roles) / sizeof(roles[0]) == PG_ROLES, "each has a name");
     struct engine_pg *e = conn->observer;
     const bool follows = !chooses(e, conn->role);
     const struct pg_server *only = NULL;
