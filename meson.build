@@ -10,6 +10,7 @@ assert(cc.version().version_compare(cc.get_id() == 'clang' ? '>= 22' : '>= 16'),
     cc.get_id(), cc.version()))
 # The option c_std accepts this value only from Meson 1.4 on.
 add_project_arguments('-std=gnu23', language: 'c')
+add_project_arguments('-std=gnu23', language: 'c', native: true)
 add_project_arguments(cc.get_supported_arguments(
     '-Wconversion', '-Wshadow', '-Wformat=2', '-Wstrict-prototypes', '-Wmissing-prototypes',
     '-Wold-style-definition', '-Wpointer-arith', '-Wcast-qual', '-Wcast-align', '-Wvla', '-Wundef',
