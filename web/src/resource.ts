@@ -57,7 +57,7 @@ export function useLoad<T>(
   );
   const latest = useRef({ question, load });
   latest.current = { question, load };
-  const start = useRef<() => void>();
+  const start = useRef<() => void>(undefined);
   const [reload] = useState(() => () => start.current?.());
 
   useEffect(() => {

@@ -49,7 +49,14 @@ interface Valued<T> {
   onChange: (value: T) => void;
 }
 
-type TextFieldProps = Labelled & Valued<string> & Omit<InputHTMLAttributes, 'value' | 'onChange'>;
+/** A password cannot have a list of suggestions. */
+type TextKind =
+  { type?: 'text' | 'number' | 'date' | 'datetime-local'; list?: string } | { type: 'password' };
+
+type TextFieldProps = Labelled &
+  Valued<string> &
+  TextKind &
+  Omit<InputHTMLAttributes, 'value' | 'onChange' | 'type' | 'role'>;
 
 export function TextField({ label, id, hint, error, onChange, ...input }: TextFieldProps) {
   return (

@@ -8,12 +8,12 @@ import type { Selection } from './selection';
 const PAGE_ROWS = 15;
 
 export function useCursor(
-  grid: RefObject<HTMLElement>,
+  grid: RefObject<HTMLElement | null>,
   ids: readonly string[],
   selection?: Selection,
 ) {
   const [id, setId] = useState<string>();
-  const anchor = useRef<string>();
+  const anchor = useRef<string>(undefined);
   const index = id === undefined ? -1 : ids.indexOf(id);
   const [moves, setMoves] = useState(0);
   useLayoutEffect(() => {

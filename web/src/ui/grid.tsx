@@ -51,7 +51,7 @@ const printing = signal(false);
 addEventListener('beforeprint', () => (printing.value = true));
 addEventListener('afterprint', () => (printing.value = false));
 
-function useSight(grid: RefObject<HTMLElement>) {
+function useSight(grid: RefObject<HTMLElement | null>) {
   const [top, setTop] = useState(0);
   const [width, setWidth] = useState(Infinity);
   useLayoutEffect(() => {
@@ -68,7 +68,10 @@ function useSight(grid: RefObject<HTMLElement>) {
   return { width, from: top - SPARE_ROWS, to: top + innerHeight / ROW_HEIGHT + SPARE_ROWS };
 }
 
-function useLines<T>(grid: RefObject<HTMLElement>, { rows, id, view, selection }: GridProps<T>) {
+function useLines<T>(
+  grid: RefObject<HTMLElement | null>,
+  { rows, id, view, selection }: GridProps<T>,
+) {
   const shown = useRef({ view, lines: [] as Line<T>[] });
   const [resets, setResets] = useState(0);
   // On a wall screen the pointer may rest on a row for days.

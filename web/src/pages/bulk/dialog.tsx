@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Previews and confirms an action on many items, runs it, and reports the outcome.
 import type { ComponentChildren } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { count, plural } from '../../format';
 import { Button, Dialog, downloadCsv, ErrorNotice, Notice, Text, toast } from '../../ui';
 import type { SelectedProps } from './bar';
@@ -59,10 +59,9 @@ function useRun<R>(job: Job<R>) {
     removeEventListener('beforeunload', warn);
     setRunning(false);
   }
-  useEffect(() => {
-    void start();
-    return stop;
-  }, []);
+  useEffect(() => void start(), []);
+  // The cleanup of useEffect() waits for the next frame, so another batch could be sent before it.
+  useLayoutEffect(() => stop, []);
   return { progress, isRunning, start, stop };
 }
 

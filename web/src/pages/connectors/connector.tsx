@@ -104,7 +104,7 @@ function Missing({ name }: { name: string }) {
 /** Draw it with `name` as its key. */
 export function Connector({ name, tab }: { name: string; tab?: string }) {
   // The DN is kept when the connector is deleted, so that a draft is not lost.
-  const known = useRef<Api.Dn>();
+  const known = useRef<Api.Dn>(undefined);
   const dn = useComputed(() => resolve(name)).value ?? known.current;
   known.current = dn;
   if (!dn) return <Missing name={name} />;

@@ -38,7 +38,7 @@ export function ObjectTable({ query, empty }: { query: Query; empty: ComponentCh
   const [asked, setAsked] = useState({ question, rows: PAGE });
   const rows = asked.question === question ? asked.rows : PAGE;
   const state = `${live.revision.value} ${question}`;
-  const kept = useRef<Answer<'GET /v1/directory'> & { state: string }>();
+  const kept = useRef<Answer<'GET /v1/directory'> & { state: string }>(undefined);
   async function load(signal: AbortSignal) {
     let list = kept.current?.state === state ? kept.current : undefined;
     while (!list || (list.next && list.items.length < rows)) {

@@ -45,7 +45,7 @@ export function useEvents(filter: string, grouped: boolean, page = PAGE) {
   const question = `${grouped} ${filter}`;
   const version = `${question} ${notesChanged.value} ${recoveries.value}`;
   const [more, setMore] = useState({ question, wanted: page });
-  const known = useRef<{ version: string; at: number; rows: Rows; more: unknown }>();
+  const known = useRef<{ version: string; at: number; rows: Rows; more: unknown }>(undefined);
 
   const joined = (rows: Rows) => (grouped ? { ...rows, items: joinGroups(rows.items) } : rows);
 

@@ -200,7 +200,7 @@ async function exportMessages(q: string, peer: string): Promise<void> {
 
 function useMessages(q: string, peer: string) {
   const question = `${peer} ${q}`;
-  const goOn = useRef<{ question?: string; found: Found }>();
+  const goOn = useRef<{ question?: string; found: Found }>(undefined);
   const list = useSearch<Found>(question, (signal, report) => {
     const begun = goOn.current?.question === question ? goOn.current.found : undefined;
     goOn.current = undefined;
