@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tells x400-admin that a person is there. The page's own requests do not keep a session open.
 import { effect, signal } from '@preact/signals';
-import { call } from './api';
-import { signedIn } from './session';
+import { call } from './api.ts';
+import { signedIn } from './session.ts';
 
 /** A third of the shortest idle limit. */
 const EVERY_MS = 20_000;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the flat list of /v1/attention into one alert for each fault. x400d decides the severities
 // and the grouping.
-import type { Tone } from './ui/state';
+import type { Tone } from './ui/state.tsx';
 
 export interface Alert extends Api.Attention {
   /** The events and symptoms of the fault. */

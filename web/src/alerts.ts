@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The current alerts. The navigation, the lists and the sound all read them here, so that they agree.
 import { computed } from '@preact/signals';
-import { isNotice, openAlertsIn } from './alert-rows';
-import { live } from './live';
+import { isNotice, openAlertsIn } from './alert-rows.ts';
+import { live } from './live.ts';
 
 export const openAlerts = computed(() => openAlertsIn(live.attention.value));
 

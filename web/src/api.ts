@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Requests to x400d and x400-admin, typed by their tables of routes.
-import { encodePath, withQuery, type Query } from './format';
-import { askPassword, signedIn } from './session';
+import { encodePath, withQuery, type Query } from './format.ts';
+import { askPassword, signedIn } from './session.ts';
 
 type Routes = Api.Routes & Console.Routes;
 export type Route = keyof Routes;
@@ -31,13 +31,16 @@ export interface Refusal {
 }
 
 export class ApiError extends Error {
-  constructor(
-    /** 0: no answer. */
-    readonly status: number,
-    readonly body: Refusal,
-    readonly request: string,
-  ) {
+  /** 0: no answer. */
+  readonly status: number;
+  readonly body: Refusal;
+  readonly request: string;
+
+  constructor(status: number, body: Refusal, request: string) {
     super(body.message);
+    this.status = status;
+    this.body = body;
+    this.request = request;
   }
 
   /** The frame has a banner or the sign-in form for it, and it passes without the page's help. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The present, by the MTA's clock.
 import { computed, signal } from '@preact/signals';
-import { preferences } from './preferences';
-import { formatTime, type TimeStyle } from './time';
+import { preferences } from './preferences.ts';
+import { formatTime, type TimeStyle } from './time.ts';
 
 /** How far the MTA's clock is ahead of the browser's, in ms. */
 export const clockOffset = signal(0);

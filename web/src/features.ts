@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Detects which optional features this site uses. Each feature is keyed by the path of its page.
-import { call } from './api';
-import { live } from './live';
-import { useLoad } from './resource';
-import { session } from './session';
-import { forgetUserLetters } from './user-letters';
+import { call } from './api.ts';
+import { live } from './live.ts';
+import { useLoad } from './resource.ts';
+import { session } from './session.ts';
+import { forgetUserLetters } from './user-letters.ts';
 
 const STARTS = 'number:9298';
 

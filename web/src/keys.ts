@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shortcuts. Each has a description, from which the list of keys and the palette are made.
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { preferences } from './preferences';
+import { preferences } from './preferences.ts';
 
 /** By key as KeyboardEvent names it ("h", "Delete"), sequence ("g q") or chord ("Ctrl k"). */
 export type Keys = Record<string, readonly [description: string, run: () => unknown]>;

@@ -3,8 +3,8 @@
 // turns null into absent.
 import { computed, signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import type { Answer } from './api';
-import { encodeSegment, nameOf } from './format';
+import type { Answer } from './api.ts';
+import { encodeSegment, nameOf } from './format.ts';
 
 export interface LiveState {
   link?: Console.Link;

@@ -6,13 +6,13 @@ import '../style/layout.css';
 import '../style/grid.css';
 import '../style/frame.css';
 import { render } from 'preact';
-import { watchActivity } from './activity';
-import { Frame } from './frame/frame';
-import { PasswordAgain, SignInLayer, SignInPage } from './frame/sign-in';
-import './pages/now/sound';
-import { navigate } from './router';
-import { session, signedIn } from './session';
-import { refreshSession, startStream } from './stream';
+import { watchActivity } from './activity.ts';
+import { Frame } from './frame/frame.tsx';
+import { PasswordAgain, SignInLayer, SignInPage } from './frame/sign-in.tsx';
+import './pages/now/sound.tsx';
+import { navigate } from './router.ts';
+import { session, signedIn } from './session.ts';
+import { refreshSession, startStream } from './stream.ts';
 
 function Administrator() {
   if (!session.value?.account) return <SignInPage />;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Kept with the account. The browser remembers only the theme of its sign-in page.
 import { computed, effect, signal, untracked } from '@preact/signals';
-import { call } from './api';
-import { recoveries } from './live';
-import { session, signedIn } from './session';
+import { call } from './api.ts';
+import { recoveries } from './live.ts';
+import { session, signedIn } from './session.ts';
 
 export interface Preferences {
   theme: 'system' | 'light' | 'dark';

@@ -9,9 +9,9 @@ import {
   type ApiError,
   type Request,
   type Route,
-} from './api';
-import { paused, recoveries } from './live';
-import { signedIn } from './session';
+} from './api.ts';
+import { paused, recoveries } from './live.ts';
+import { signedIn } from './session.ts';
 
 export interface Resource<T> {
   /** The last answer. It stays while the next is on its way, and after an error. */

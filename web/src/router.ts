@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The URL is the state of a page. Plain <a href> links are followed without loading anew.
 import { computed, signal } from '@preact/signals';
-import { withQuery, type Query } from './format';
+import { withQuery, type Query } from './format.ts';
 
 export const url = signal(new URL(location.href));
 

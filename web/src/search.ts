@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists that may take long to load, so they report their progress and can be cancelled.
 import { useEffect, useState } from 'preact/hooks';
-import { useLoad, type Refresh, type Resource } from './resource';
+import { useLoad, type Refresh, type Resource } from './resource.ts';
 
 const SLOW_MS = 1000;
 

@@ -2,11 +2,18 @@
 // One /live for all tabs: a browser has six connections to a site, so with a stream each the seventh
 // tab would never load. The tab that holds a Web Lock listens and tells the others.
 import { batch, effect } from '@preact/signals';
-import { call } from './api';
-import { clockOffset } from './clock';
-import { eventListeners, liveState, recoveries, silentSince, stale, type LiveState } from './live';
-import { mergePatch } from './merge';
-import { adoptSession, signedIn } from './session';
+import { call } from './api.ts';
+import { clockOffset } from './clock.ts';
+import {
+  eventListeners,
+  liveState,
+  recoveries,
+  silentSince,
+  stale,
+  type LiveState,
+} from './live.ts';
+import { mergePatch } from './merge.ts';
+import { adoptSession, signedIn } from './session.ts';
 
 type Notice =
   | { kind: 'snapshot' | 'change'; data: LiveState }

@@ -2,8 +2,8 @@
 // Looks up the AFTN address of O/R addresses that do not contain it. Components that display such
 // an address are rendered again when x400d responds.
 import { signal, type Signal } from '@preact/signals';
-import { userTable } from './address';
-import { call } from './api';
+import { userTable } from './address.ts';
+import { call } from './api.ts';
 
 const MAX_CACHED = 2000;
 const known = signal<Map<string, Signal<string | undefined>> | null>(null);

@@ -25,10 +25,10 @@ def generate(document, directory):
     """Creates the client in a new directory, and returns that directory."""
     directory.mkdir()
     (directory / 'node_modules').symlink_to(MODULES)
+    (directory / 'package.json').write_text(json.dumps({'type': 'module'}))
     (directory / 'openapi.json').write_text(json.dumps(document))
     shutil.copy(pathlib.Path(__file__).with_suffix('.ts'), directory / 'main.ts')
     run(directory, MODULES / '.bin/oazapfts', '--argumentStyle=object', 'openapi.json', 'client.ts')
-    run(directory, 'esbuild', 'main.ts', '--bundle', '--platform=node', '--format=esm', '--outfile=main.mjs')
     return directory
 
 
@@ -36,7 +36,7 @@ def check(directory):
     """The document conforms to the OpenAPI specification, and the generated code has no type errors."""
     run(directory, 'node', '-e', 'require("@apidevtools/swagger-parser").validate("openapi.json")')
     run(directory, MODULES / '.bin/tsc', '--strict', '--noEmit', '--skipLibCheck', '--types', 'node',
-        '--target', 'es2022', '--module', 'preserve', 'main.ts')
+        '--module', 'nodenext', '--allowImportingTsExtensions', 'main.ts')
 
 
 class GeneratedClient:
@@ -45,7 +45,7 @@ class GeneratedClient:
     def __init__(self, directory, console_url, headers, certificate, timeout=HANGS):
         self.console_url, self.headers, self.timeout = console_url, headers, timeout
         trust = {'NODE_EXTRA_CA_CERTS': certificate} if certificate else {'NODE_TLS_REJECT_UNAUTHORIZED': '0'}
-        self.process = subprocess.Popen(['node', '--no-warnings', directory / 'main.mjs'], text=True,
+        self.process = subprocess.Popen(['node', '--no-warnings', directory / 'main.ts'], text=True,
                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=os.environ | trust)
 
     def ask(self, operation, **parameters):

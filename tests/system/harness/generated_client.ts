@@ -2,7 +2,7 @@
 // Calls the functions of a generated client for generated_client.py, which copies this file next to
 // the generated module. Each call and each result is one line of JSON.
 import { createInterface } from 'node:readline';
-import * as client from './client';
+import * as client from './client.ts';
 
 interface Call {
   operation: string;

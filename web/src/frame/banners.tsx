@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // What concerns every page: outages, a switch of the cluster, a wrong clock.
 import { effect, signal } from '@preact/signals';
-import { clockOffset } from '../clock';
-import { live, paused, silentSince } from '../live';
-import { duration } from '../time';
-import { Button, Command, Notice, Text, Time } from '../ui';
+import { clockOffset } from '../clock.ts';
+import { live, paused, silentSince } from '../live.ts';
+import { duration } from '../time.ts';
+import { Button, Command, Notice, Text, Time } from '../ui/index.ts';
 
 const CLOCK_TOLERANCE_MS = 30_000;
 /** Nobody dismisses a banner on a wall screen. */

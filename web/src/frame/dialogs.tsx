@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialogs of the account's menu.
 import { useState } from 'preact/hooks';
-import { call } from '../api';
-import { activeKeys } from '../keys';
-import { prefer, preferences, unsaved } from '../preferences';
-import { session } from '../session';
-import { Checkbox, Dialog, Section, SelectField, toast } from '../ui';
+import { call } from '../api.ts';
+import { activeKeys } from '../keys.ts';
+import { prefer, preferences, unsaved } from '../preferences.ts';
+import { session } from '../session.ts';
+import { Checkbox, Dialog, Section, SelectField, toast } from '../ui/index.ts';
 import './dialogs.css';
-import { ACCOUNT_PASSWORD, useNewPassword } from './new-password';
-import { THEMES } from './sign-in';
+import { ACCOUNT_PASSWORD, useNewPassword } from './new-password.tsx';
+import { THEMES } from './sign-in.tsx';
 
 interface Closable {
   onClose: () => void;

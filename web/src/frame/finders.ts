@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the palette offers for a text.
-import { call } from '../api';
-import { nameOf, withQuery } from '../format';
-import { activeKeys } from '../keys';
-import { connectorHref, live } from '../live';
-import { PAGES, type Finder, type Found } from '../pages';
-import { objectHref } from '../pages/connectors/links';
-import { quoteValue, type MenuItem } from '../ui';
+import { call } from '../api.ts';
+import { nameOf, withQuery } from '../format.ts';
+import { activeKeys } from '../keys.ts';
+import { connectorHref, live } from '../live.ts';
+import { PAGES, type Finder, type Found } from '../pages.ts';
+import { objectHref } from '../pages/connectors/links.ts';
+import { quoteValue, type MenuItem } from '../ui/index.ts';
 
 const TYPING_MS = 120;
 

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // What surrounds every page.
 import { computed, signal, useSignalEffect } from '@preact/signals';
-import { activeAlerts } from '../alerts';
-import { now } from '../clock';
-import { useKeys, type Keys } from '../keys';
-import { live, paused, stale } from '../live';
-import { PAGES } from '../pages';
-import { prefer, preferences } from '../preferences';
-import { useLoad } from '../resource';
-import { back, navigate, segments, wall } from '../router';
-import { session } from '../session';
-import { visible } from '../text';
-import { formatTime } from '../time';
-import { headTitle, Menu, State, Text, Toasts } from '../ui';
-import { Banners } from './banners';
-import { KeyList, OwnPassword, PreferencesDialog } from './dialogs';
-import { Navigation } from './navigation';
-import { Outlet } from './outlet';
-import { Palette } from './palette';
-import { signOut } from './sign-in';
+import { activeAlerts } from '../alerts.ts';
+import { now } from '../clock.ts';
+import { useKeys, type Keys } from '../keys.ts';
+import { live, paused, stale } from '../live.ts';
+import { PAGES } from '../pages.ts';
+import { prefer, preferences } from '../preferences.ts';
+import { useLoad } from '../resource.ts';
+import { back, navigate, segments, wall } from '../router.ts';
+import { session } from '../session.ts';
+import { visible } from '../text.ts';
+import { formatTime } from '../time.ts';
+import { headTitle, Menu, State, Text, Toasts } from '../ui/index.ts';
+import { Banners } from './banners.tsx';
+import { KeyList, OwnPassword, PreferencesDialog } from './dialogs.tsx';
+import { Navigation } from './navigation.tsx';
+import { Outlet } from './outlet.tsx';
+import { Palette } from './palette.tsx';
+import { signOut } from './sign-in.tsx';
 
 const layer = signal<'palette' | 'keys' | 'preferences' | 'password' | 'factor' | null>(null);
 const show = (name: typeof layer.value) => () => (layer.value = name);
@@ -51,7 +51,7 @@ const KEYS: Keys = {
 
 /** Few people open it, so it is fetched only then. */
 function OwnSecondFactor({ onClose }: { onClose: () => void }) {
-  const module = useLoad('second factor', () => import('./second-factor')).data;
+  const module = useLoad('second factor', () => import('./second-factor.tsx')).data;
   return module ? <module.OwnSecondFactor onClose={onClose} /> : null;
 }
 

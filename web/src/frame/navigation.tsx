@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Fragment } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { toneOf } from '../alert-rows';
-import { activeAlerts } from '../alerts';
-import { useFeatures } from '../features';
-import { count } from '../format';
-import { live } from '../live';
-import { PAGES, UNDER_SETTINGS } from '../pages';
-import { segments } from '../router';
-import { State } from '../ui';
+import { toneOf } from '../alert-rows.ts';
+import { activeAlerts } from '../alerts.ts';
+import { useFeatures } from '../features.ts';
+import { count } from '../format.ts';
+import { live } from '../live.ts';
+import { PAGES, UNDER_SETTINGS } from '../pages.ts';
+import { segments } from '../router.ts';
+import { State } from '../ui/index.ts';
 
 const anyBad = (alerts: Api.Attention[]) => alerts.some((alert) => toneOf(alert) === 'bad');
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The two fields in which a new password is typed.
 import { useState } from 'preact/hooks';
-import { TextField } from '../ui';
+import { TextField } from '../ui/index.ts';
 
 export const ACCOUNT_PASSWORD =
   'At least 8 characters. The account will be signed out of all sessions.';

@@ -2,10 +2,10 @@
 // Shows the page that the URL names.
 import { signal } from '@preact/signals';
 import { useEffect, useErrorBoundary, useLayoutEffect } from 'preact/hooks';
-import { asApiError } from '../api';
-import { PAGES, type Page, type PageModule } from '../pages';
-import { segments, url } from '../router';
-import { Button, Empty, ErrorNotice, PageHead, Skeleton } from '../ui';
+import { asApiError } from '../api.ts';
+import { PAGES, type Page, type PageModule } from '../pages.ts';
+import { segments, url } from '../router.ts';
+import { Button, Empty, ErrorNotice, PageHead, Skeleton } from '../ui/index.ts';
 
 const modules = signal<Record<string, PageModule | 'failed'>>({});
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Ctrl K: one box that finds anything.
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { Found } from '../pages';
-import { useLoad } from '../resource';
-import { navigate } from '../router';
-import { attempt, Modal, Text, type MenuItem } from '../ui';
-import { findAtOnce, findInMta } from './finders';
+import type { Found } from '../pages.ts';
+import { useLoad } from '../resource.ts';
+import { navigate } from '../router.ts';
+import { attempt, Modal, Text, type MenuItem } from '../ui/index.ts';
+import { findAtOnce, findInMta } from './finders.ts';
 
 const LINES = 14;
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // One-time codes: a person adds them here, an administrator removes them under Accounts.
 import { useState } from 'preact/hooks';
-import { asApiError, call } from '../api';
-import { QR_OCTETS, qrCode } from '../qr';
-import { session } from '../session';
-import { Command, Dialog, toast } from '../ui';
-import { CodeField } from './code-field';
+import { asApiError, call } from '../api.ts';
+import { QR_OCTETS, qrCode } from '../qr.ts';
+import { session } from '../session.ts';
+import { Command, Dialog, toast } from '../ui/index.ts';
+import { CodeField } from './code-field.tsx';
 
 interface Closable {
   onClose: () => void;

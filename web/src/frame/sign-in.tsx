@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
-import { asApiError, call, type Body } from '../api';
-import { preferences, setBrowserTheme } from '../preferences';
-import { adoptSession, passwordQuestion, session } from '../session';
-import { refreshSession, tellTabs } from '../stream';
-import { Button, Command, Dialog, Menu, Modal, State, Text, TextField } from '../ui';
-import { CodeField } from './code-field';
+import { asApiError, call, type Body } from '../api.ts';
+import { preferences, setBrowserTheme } from '../preferences.ts';
+import { adoptSession, passwordQuestion, session } from '../session.ts';
+import { refreshSession, tellTabs } from '../stream.ts';
+import { Button, Command, Dialog, Menu, Modal, State, Text, TextField } from '../ui/index.ts';
+import { CodeField } from './code-field.tsx';
 
 export const THEMES = [
   ['system', 'System'],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { domainOf, personOf, shortAddress } from '../address';
-import { visible } from '../text';
-import { Text } from '../ui';
+import { domainOf, personOf, shortAddress } from '../address.ts';
+import { visible } from '../text.ts';
+import { Text } from '../ui/index.ts';
 
 /** An O/R address in a list: the name, then its domain if there is room. */
 export function Correspondent({ address = '' }: { address?: string }) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ButtonHTMLAttributes } from 'preact';
 import { useState } from 'preact/hooks';
-import { whyNot, type Need } from '../session';
-import { attempt, toast } from './toast';
+import { whyNot, type Need } from '../session.ts';
+import { attempt, toast } from './toast.tsx';
 
 export interface ButtonProps extends Omit<ButtonHTMLAttributes, 'onClick' | 'disabled' | 'class'> {
   kind?: 'primary' | 'danger' | 'quiet';

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Taking things out of the page: clipboard and files.
 import { useState } from 'preact/hooks';
-import { csv, shellCommand, type Cell } from '../text';
-import { Button } from './button';
-import { toast } from './toast';
+import { csv, shellCommand, type Cell } from '../text.ts';
+import { Button } from './button.tsx';
+import { toast } from './toast.tsx';
 
 export async function copy(text: string): Promise<void> {
   await navigator.clipboard.writeText(text);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { asApiError, isCancelled, type ApiError } from '../api';
-import { Button, type ButtonProps } from './button';
-import { holdFocus } from './focus';
-import { ErrorNotice } from './loaded';
-import { Text } from './values';
+import { asApiError, isCancelled, type ApiError } from '../api.ts';
+import { Button, type ButtonProps } from './button.tsx';
+import { holdFocus } from './focus.ts';
+import { ErrorNotice } from './loaded.tsx';
+import { Text } from './values.tsx';
 
 interface ModalProps {
   title: string;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren, InputHTMLAttributes, TextareaHTMLAttributes } from 'preact';
 import { useId, useLayoutEffect } from 'preact/hooks';
-import { Text } from './values';
+import { Text } from './values.tsx';
 
 interface Labelled {
   label: string;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { ApiError } from '../api';
-import { useKeys } from '../keys';
-import { param, setParams } from '../router';
-import { Button } from './button';
-import { quoteValue, suggest, hasTerms, toggleTerm, type Suggestion } from './filter-terms';
-import { Text } from './values';
+import type { ApiError } from '../api.ts';
+import { useKeys } from '../keys.ts';
+import { param, setParams } from '../router.ts';
+import { Button } from './button.tsx';
+import { quoteValue, suggest, hasTerms, toggleTerm, type Suggestion } from './filter-terms.ts';
+import { Text } from './values.tsx';
 
 const TYPING_MS = 350;
 

@@ -2,8 +2,8 @@
 // The row of a grid that has the focus, and the keys that move it and select with it.
 import type { RefObject } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Keys } from '../keys';
-import type { Selection } from './selection';
+import type { Keys } from '../keys.ts';
+import type { Selection } from './selection.tsx';
 
 const PAGE_ROWS = 15;
 

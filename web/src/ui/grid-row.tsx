@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The columns of a grid: widths, head and cells.
 import type { ComponentChildren } from 'preact';
-import { param, setParams } from '../router';
-import type { Selection } from './selection';
-import { Text } from './values';
+import { param, setParams } from '../router.ts';
+import type { Selection } from './selection.tsx';
+import { Text } from './values.tsx';
 
 export interface Column<T> {
   title: string;

@@ -3,14 +3,14 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren, RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { count } from '../format';
-import { useKeys } from '../keys';
-import { paused } from '../live';
-import { navigate, wall } from '../router';
-import { useCursor, type Cursor } from './grid-cursor';
-import { keepOrder, type Line } from './grid-order';
-import { Cells, fitColumns, HeadRow, Tick, type Column } from './grid-row';
-import type { Selection } from './selection';
+import { count } from '../format.ts';
+import { useKeys } from '../keys.ts';
+import { paused } from '../live.ts';
+import { navigate, wall } from '../router.ts';
+import { useCursor, type Cursor } from './grid-cursor.ts';
+import { keepOrder, type Line } from './grid-order.ts';
+import { Cells, fitColumns, HeadRow, Tick, type Column } from './grid-row.tsx';
+import type { Selection } from './selection.tsx';
 
 export interface GridProps<T> {
   label: string;

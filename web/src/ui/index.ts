@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // The kit from which pages are made. It knows nothing of mail.
-export * from './button';
-export * from './copy';
-export * from './dialog';
-export * from './field';
-export * from './filter-box';
-export { quoteValue, toggleTerm, withTerm, termValue } from './filter-terms';
-export * from './grid';
-export { Card, type Column } from './grid-row';
-export { sortRows } from './grid-order';
-export * from './layout';
-export * from './loaded';
-export * from './menu';
-export * from './selection';
-export * from './state';
-export * from './tabs';
-export * from './toast';
-export * from './values';
+export * from './button.tsx';
+export * from './copy.tsx';
+export * from './dialog.tsx';
+export * from './field.tsx';
+export * from './filter-box.tsx';
+export { quoteValue, toggleTerm, withTerm, termValue } from './filter-terms.ts';
+export * from './grid.tsx';
+export { Card, type Column } from './grid-row.tsx';
+export { sortRows } from './grid-order.ts';
+export * from './layout.tsx';
+export * from './loaded.tsx';
+export * from './menu.tsx';
+export * from './selection.tsx';
+export * from './state.tsx';
+export * from './tabs.tsx';
+export * from './toast.tsx';
+export * from './values.tsx';

@@ -2,8 +2,8 @@
 import { signal } from '@preact/signals';
 import { Fragment, type ComponentChildren } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
-import { Shape, type Tone } from './state';
-import { Text } from './values';
+import { Shape, type Tone } from './state.tsx';
+import { Text } from './values.tsx';
 
 interface Parent {
   children?: ComponentChildren;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren } from 'preact';
-import type { ApiError } from '../api';
-import { plural } from '../format';
-import type { Results, Search } from '../search';
-import { Button } from './button';
-import { Copy } from './copy';
-import { Empty, Notice } from './layout';
-import { Text, Time } from './values';
+import type { ApiError } from '../api.ts';
+import { plural } from '../format.ts';
+import type { Results, Search } from '../search.ts';
+import { Button } from './button.tsx';
+import { Copy } from './copy.tsx';
+import { Empty, Notice } from './layout.tsx';
+import { Text, Time } from './values.tsx';
 
 export function ErrorNotice({ error, retry }: { error?: ApiError; retry?: () => void }) {
   if (!error) return null;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { whyNot, type Need } from '../session';
-import { Button, sayWhyNot, type ButtonProps } from './button';
-import { attempt } from './toast';
+import { whyNot, type Need } from '../session.ts';
+import { Button, sayWhyNot, type ButtonProps } from './button.tsx';
+import { attempt } from './toast.tsx';
 
 export interface MenuItem {
   label: string;

@@ -2,13 +2,13 @@
 // Values over time. All plots of a page share one cursor, which pointer and arrow keys move.
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
-import { timeText } from '../clock';
-import { count } from '../format';
-import { preferences } from '../preferences';
-import { formatDay, formatTime } from '../time';
-import { roundTop, type Values } from './plot-scale';
-import { DAY_MS, timeTicks } from './plot-ticks';
-import { Lines } from './sparkline';
+import { timeText } from '../clock.ts';
+import { count } from '../format.ts';
+import { preferences } from '../preferences.ts';
+import { formatDay, formatTime } from '../time.ts';
+import { roundTop, type Values } from './plot-scale.ts';
+import { DAY_MS, timeTicks } from './plot-ticks.ts';
+import { Lines } from './sparkline.tsx';
 import './plot.css';
 
 export interface PlotProps {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { count } from '../format';
-import type { Resource } from '../resource';
-import { Button } from './button';
+import { count } from '../format.ts';
+import type { Resource } from '../resource.ts';
+import { Button } from './button.tsx';
 
 export interface Selection {
   /** All that match, loaded or not, apart from `ids`. */

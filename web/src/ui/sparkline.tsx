@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Plot lines, and a small plot without axes. They are not in plot.tsx, so that Overview loads less code.
-import { duration } from '../time';
-import { roundTop, stairs, type Values } from './plot-scale';
+import { duration } from '../time.ts';
+import { roundTop, stairs, type Values } from './plot-scale.ts';
 import './plot.css';
 
 export function Lines({ all, top }: { all: readonly Values[]; top: number }) {

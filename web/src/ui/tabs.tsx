@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { count } from '../format';
-import { Shape, type Tone } from './state';
+import { count } from '../format.ts';
+import { Shape, type Tone } from './state.tsx';
 
 export interface Tab {
   id: string;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import { asApiError, isCancelled } from '../api';
-import { useKeys } from '../keys';
-import { url } from '../router';
-import { Shape, type Tone } from './state';
-import { Text } from './values';
+import { asApiError, isCancelled } from '../api.ts';
+import { useKeys } from '../keys.ts';
+import { url } from '../router.ts';
+import { Shape, type Tone } from './state.tsx';
+import { Text } from './values.tsx';
 
 interface ToastOptions {
   tone?: Tone;

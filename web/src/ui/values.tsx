@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { now, timeText } from '../clock';
-import { visible } from '../text';
-import { duration, iso, relative, type TimeStyle } from '../time';
+import { now, timeText } from '../clock.ts';
+import { visible } from '../text.ts';
+import { duration, iso, relative, type TimeStyle } from '../time.ts';
 
 /** Any text that others wrote. It can hide nothing, and cannot reorder what stands beside it. */
 export function Text({ children, lines }: { children?: string | null; lines?: boolean }) {

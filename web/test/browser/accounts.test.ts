@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
-import { HOSTILE, HOSTILE_SHOWN, PASSWORD, shared, test } from '../harness';
+import { HOSTILE, HOSTILE_SHOWN, PASSWORD, shared, test } from '../harness/index.ts';
 
 const site = shared((world) => world.pair());
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // ATS messages of air navigation.
-import { test } from '../harness';
+import { test } from '../harness/index.ts';
 
 test('a distress message is written, raises the alarm, and is read and tracked', async (world) => {
   const { admin } = await world.pair();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Actions on many journal entries, cases and stored messages, and a future edition of the AFTN tables.
 import assert from 'node:assert/strict';
-import { test, until } from '../harness';
+import { test, until } from '../harness/index.ts';
 
 test('handle many cases, and resend their messages', async (world) => {
   const { mta, gateway, admin } = await world.aftn();

@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { HOSTILE, HOSTILE_SHOWN, task, test, until, type Mta, type Operator } from '../harness';
+import {
+  HOSTILE,
+  HOSTILE_SHOWN,
+  task,
+  test,
+  until,
+  type Mta,
+  type Operator,
+} from '../harness/index.ts';
 
 const revisions = async (mta: Mta) =>
   (await mta.api<{ items: Api.Revision[] }>('GET /v1/revisions')).items;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
-import { task, test, until } from '../harness';
+import { task, test, until } from '../harness/index.ts';
 
 task(25, async (world) => {
   const { london, paris, admin } = await world.pair();

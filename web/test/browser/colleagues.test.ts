@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Two administrators change a site that has been in use for months.
 import assert from 'node:assert/strict';
-import { shared, test, usedSite } from '../harness';
-import type { Mta } from '../harness/mta';
-import type { Operator } from '../harness/operator';
+import { shared, test, usedSite } from '../harness/index.ts';
+import type { Mta } from '../harness/mta.ts';
+import type { Operator } from '../harness/operator.ts';
 
 const site = shared(usedSite);
 

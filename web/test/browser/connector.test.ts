@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
-import { shared, test, until } from '../harness';
+import { shared, test, until } from '../harness/index.ts';
 
 /** London expects Paris at the address of Berne, which could take any mail for France. */
 const scene = shared(async (world) => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { test, until } from '../harness';
+import { test, until } from '../harness/index.ts';
 
 test('a connector is told what its peer takes', async (world) => {
   const { london, paris, admin } = await world.pair({});

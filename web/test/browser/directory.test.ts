@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { HOSTILE, HOSTILE_SHOWN, task, test, until, type Mta } from '../harness';
+import { HOSTILE, HOSTILE_SHOWN, task, test, until, type Mta } from '../harness/index.ts';
 
 const read = async (mta: Mta, dn: Api.Dn) =>
   (await mta.api<Api.DirectoryObject>(`GET /v1/objects${dn}`)).object;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A distribution list in the directory, the routes and a mailbox.
-import { test } from '../harness';
+import { test } from '../harness/index.ts';
 
 test('job: keep a list, and see whom it reaches', async (world) => {
   const london = await world.mta('London');

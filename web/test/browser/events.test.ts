@@ -12,7 +12,7 @@ import {
   type Mta,
   type Operator,
   type World,
-} from '../harness';
+} from '../harness/index.ts';
 
 const NOWHERE = '/S=Meier/O=Bank/ADMD= /C=DE/';
 

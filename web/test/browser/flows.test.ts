@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A partner that is shut out, in the banner and in the row of its connector.
 import assert from 'node:assert/strict';
-import { test } from '../harness';
+import { test } from '../harness/index.ts';
 
 test('a refused partner stays listed when acknowledged, until an operator closes the alert', async (world) => {
   const { london, paris, admin } = await world.pair();

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import { shared, test, until } from '../harness';
-import { BUILD } from '../harness/process';
+import { shared, test, until } from '../harness/index.ts';
+import { BUILD } from '../harness/process.ts';
 
 const site = shared(async (world) => {
   const pair = await world.pair({ 'open-interval': 600 });

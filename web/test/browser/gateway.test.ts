@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A gateway to Internet mail: its own page, its property pages, and its words on the others.
 import assert from 'node:assert/strict';
-import { test, until } from '../harness';
+import { test, until } from '../harness/index.ts';
 
 test('job: try an address at the gateway', async (world) => {
   const london = await world.mta('London');

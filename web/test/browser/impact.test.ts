@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Ordinary acts break nothing unnoticed: the review warns, edits are merged, looking changes nothing.
 import assert from 'node:assert/strict';
-import { test, until, type Mta } from '../harness';
+import { test, until, type Mta } from '../harness/index.ts';
 
 const membersOf = async (mta: Mta, dn: Api.Dn) =>
   (await mta.api<Api.DirectoryObject>(`GET /v1/objects${dn}`)).object.members;

@@ -2,7 +2,15 @@
 // The pages Mailboxes and Message.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { HOSTILE, HOSTILE_SHOWN, task, test, until, type Mta, type Operator } from '../harness';
+import {
+  HOSTILE,
+  HOSTILE_SHOWN,
+  task,
+  test,
+  until,
+  type Mta,
+  type Operator,
+} from '../harness/index.ts';
 
 const entries = (mta: Mta, user: string) =>
   mta.api<Api.EntrySummary[]>(`GET /v1/mailboxes${mta.mailbox(user)}`);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Overview, Connectors and Routes.
 import assert from 'node:assert/strict';
-import { HOSTILE, HOSTILE_SHOWN, shared, task, test, until } from '../harness';
+import { HOSTILE, HOSTILE_SHOWN, shared, task, test, until } from '../harness/index.ts';
 
 /** Paris refuses our password, Oslo is disabled, and Berne could take mail for France. */
 const troubled = shared(async (world) => {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The words are those that tests/system/messages/test_list_outcomes.py expects of all programs.
-import { test } from '../harness';
+import { test } from '../harness/index.ts';
 
 test('Track summarises lists, and hides neither a failure nor a redirection', async (world) => {
   const london = await (await world.mta('London')).start();

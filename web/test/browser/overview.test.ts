@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the console shows first, and what it keeps one click away.
 import assert from 'node:assert/strict';
-import { shared, test } from '../harness';
+import { shared, test } from '../harness/index.ts';
 
 const site = shared(async (world) => {
   const pair = await world.pair({ 'window-size': 8, 'max-associations': 9 });

@@ -2,8 +2,8 @@
 // The page People: lists and their members, absences, and somebody who leaves.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { test } from '../harness';
-import { until } from '../harness/process';
+import { test } from '../harness/index.ts';
+import { until } from '../harness/process.ts';
 
 type World = Parameters<Parameters<typeof test>[1]>[0];
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
-import { certify, test, usedSite, type Operator } from '../harness';
+import { certify, test, usedSite, type Operator } from '../harness/index.ts';
 
 const PHONE = { width: 390, height: 660 };
 

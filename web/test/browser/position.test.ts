@@ -2,7 +2,7 @@
 // The control position of an AFTN gateway.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { test, until } from '../harness';
+import { test, until } from '../harness/index.ts';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
 

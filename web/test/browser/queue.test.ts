@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { task, test, until, type Mta } from '../harness';
+import { task, test, until, type Mta } from '../harness/index.ts';
 
 const STILL = { 'open-interval': 600 };
 

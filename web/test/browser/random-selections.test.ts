@@ -3,7 +3,7 @@
 // still open. After every action, the store must agree with a model. SEEDS="3 4" selects other seeds.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { test, usedSite, type Mta, type Operator } from '../harness';
+import { test, usedSite, type Mta, type Operator } from '../harness/index.ts';
 
 const ACTIONS = 16;
 const DAY_MS = 86_400_000;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page Mail rules, and the rules on the page Routes.
-import { test } from '../harness';
+import { test } from '../harness/index.ts';
 
 test('a rule is created, moved up, and shown with a route', async (world) => {
   const { london, admin } = await world.pair();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
-import { shared, test, until, type Operator } from '../harness';
+import { shared, test, until, type Operator } from '../harness/index.ts';
 
 const REACHED = { next: 999, 'reached-ms': Date.UTC(2020, 5, 15) };
 

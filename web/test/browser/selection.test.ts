@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { shared, test, until, usedSite, type Mta, type Operator } from '../harness';
+import { shared, test, until, usedSite, type Mta, type Operator } from '../harness/index.ts';
 
 const site = shared(usedSite);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // From a new MTA to the first message and the first partner; renaming.
 import assert from 'node:assert/strict';
-import { test, until } from '../harness';
+import { test, until } from '../harness/index.ts';
 
 test('job: a stack, a mailbox and the first message from First steps', async (world) => {
   const london = await world.mta('London');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // People from a spreadsheet and to one, on the page People.
 import assert from 'node:assert/strict';
-import { test } from '../harness';
+import { test } from '../harness/index.ts';
 
 test('job: add 200 mailboxes from a spreadsheet', async (world) => {
   const london = await world.mta('London');

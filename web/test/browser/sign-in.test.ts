@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
-import { ACCOUNTS, PASSWORD, task, test, until } from '../harness';
-import { run } from '../harness/process';
+import { ACCOUNTS, PASSWORD, task, test, until } from '../harness/index.ts';
+import { run } from '../harness/process.ts';
 
 task(1, async (world) => {
   const { london } = await world.pair();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // TLS in the test of a connector, in its associations, and among what needs attention.
 import { writeFileSync } from 'node:fs';
-import { certify, test } from '../harness';
+import { certify, test } from '../harness/index.ts';
 
 test('a test names the field that keeps TLS from working', async (world) => {
   const { london, paris, admin } = await world.pair();

@@ -2,8 +2,8 @@
 // The page Protocol traces, and the trace of a connection test.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { test } from '../harness';
-import type { Operator } from '../harness/operator';
+import { test } from '../harness/index.ts';
+import type { Operator } from '../harness/operator.ts';
 
 async function downloadBy(operator: Operator, button: string): Promise<string> {
   const saved = operator.page.waitForEvent('download');

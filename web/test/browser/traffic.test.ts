@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { test } from '../harness';
-import { until } from '../harness/process';
+import { test } from '../harness/index.ts';
+import { until } from '../harness/process.ts';
 
 /** The month must not end between sending and asking. */
 async function avoidEndOfMonth() {

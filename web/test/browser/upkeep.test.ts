@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
-import { certify, HOSTILE, HOSTILE_SHOWN, shared, test, type Operator } from '../harness';
-import { run } from '../harness/process';
+import { certify, HOSTILE, HOSTILE_SHOWN, shared, test, type Operator } from '../harness/index.ts';
+import { run } from '../harness/process.ts';
 
 const site = shared((world) => world.pair());
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The site that other tests share is what they take it for.
 import assert from 'node:assert/strict';
-import { test, USED_SITE, usedMta } from '../harness';
+import { test, USED_SITE, usedMta } from '../harness/index.ts';
 
 test('the used site has old objects, old mail, and people who were renamed or removed', async (world) => {
   const { london } = await usedMta(world);

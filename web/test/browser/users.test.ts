@@ -2,7 +2,7 @@
 // User agents on the page People: admitting one, and seeing it bound.
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { freePort, test } from '../harness';
+import { freePort, test } from '../harness/index.ts';
 
 const ALICE = 'G=Alice; S=Sender; O=ORG1; P=TESTPRMD; A=TESTADMD; C=XX';
 const CONNECTION_REQUEST = '0300000e09e00000000100c0010b';

@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // A real x400aftn beside an MTA. Its channel is two folders, so the test is the centre.
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { freePort, freshAddress, type Mta } from './mta';
-import { Daemon } from './process';
+import { freePort, freshAddress, type Mta } from './mta.ts';
+import { Daemon } from './process.ts';
 
 export class AftnGateway {
+  private readonly mta: Mta;
+  private readonly name: string;
+  private readonly letters: string;
   private readonly address = freshAddress();
   private port = 0;
   private number = 0;
   private daemon?: Daemon;
 
-  constructor(
-    private readonly mta: Mta,
-    private readonly name: string,
-    private readonly letters: string,
-  ) {}
+  constructor(mta: Mta, name: string, letters: string) {
+    this.mta = mta;
+    this.name = name;
+    this.letters = letters;
+  }
 
   private get directory(): string {
     return `${this.mta.directory}/${this.name}`;

@@ -2,7 +2,7 @@
 // One Chromium for all tests of a file.
 import { existsSync } from 'node:fs';
 import { chromium, type Browser, type BrowserContext } from 'playwright-core';
-import { WAIT } from './process';
+import { WAIT } from './process.ts';
 
 let browser: Promise<Browser> | undefined;
 

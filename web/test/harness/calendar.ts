@@ -3,8 +3,8 @@
 import { execFileSync } from 'node:child_process';
 import { endianness } from 'node:os';
 import { writeFileSync } from 'node:fs';
-import type { Mta } from './mta';
-import { until } from './process';
+import type { Mta } from './mta.ts';
+import { until } from './process.ts';
 
 /** The tests run in web/test. */
 const SOURCE = '../../tests/upgrade/clock.c';
@@ -12,13 +12,12 @@ const SOURCE = '../../tests/upgrade/clock.c';
 const FILE_SIZE = 24;
 
 export class Calendar {
+  private mta: Mta;
   private file: string;
 
   /** Create it before the MTA starts, which then happens `ageSeconds` ago. */
-  constructor(
-    private mta: Mta,
-    ageSeconds: number,
-  ) {
+  constructor(mta: Mta, ageSeconds: number) {
+    this.mta = mta;
     const library = `${mta.directory}/clock.so`;
     execFileSync('cc', ['-D_GNU_SOURCE', '-shared', '-fPIC', '-o', library, SOURCE]);
     this.file = `${mta.directory}/calendar`;

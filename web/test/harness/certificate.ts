@@ -2,7 +2,7 @@
 // Certificates for the stacks of tests.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
-import type { Mta } from './mta';
+import type { Mta } from './mta.ts';
 
 /** The age makes a certificate with a few days left due for renewal. */
 const AGE_DAYS = 90;

@@ -2,10 +2,12 @@
 // A real x400-admin.
 import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import type { Attributes, Mta } from './mta';
-import { BUILD, Daemon } from './process';
+import type { Attributes, Mta } from './mta.ts';
+import { BUILD, Daemon } from './process.ts';
 
 export class AdminConsole {
+  readonly mta: Mta;
+  private settings: Attributes;
   /** Without a slash at the end. It stays the same after a restart. */
   url = '';
   readonly state: string;
@@ -13,10 +15,9 @@ export class AdminConsole {
   readonly certificate: string;
   private daemon?: Daemon;
 
-  constructor(
-    readonly mta: Mta,
-    private settings: Attributes,
-  ) {
+  constructor(mta: Mta, settings: Attributes) {
+    this.mta = mta;
+    this.settings = settings;
     this.state = mkdtempSync(`${mta.directory}/admin-`);
     this.configuration = `${this.state}.yaml`;
     this.certificate = `${this.state}/certificate.pem`;

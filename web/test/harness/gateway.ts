@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { freePort, freshAddress, type Mta } from './mta';
-import { Daemon } from './process';
+import { freePort, freshAddress, type Mta } from './mta.ts';
+import { Daemon } from './process.ts';
 
 /** It refuses recipients that begin with "unknown", and puts off those that begin with "grey". */
 function serveSmtp(client: Socket): void {
@@ -29,13 +29,15 @@ function serveSmtp(client: Socket): void {
 }
 
 export class Gateway {
+  private readonly mta: Mta;
   readonly dn: Api.Dn;
   private readonly address = freshAddress();
   private readonly mailServer = createServer(serveSmtp);
   private port = 0;
   private daemon?: Daemon;
 
-  constructor(private readonly mta: Mta) {
+  constructor(mta: Mta) {
+    this.mta = mta;
     this.dn = `${mta.base}/cn=Configuration/cn=Gateways/cn=Internet`;
   }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-export * from './console';
-export * from './mta';
-export * from './operator';
-export { until } from './process';
-export * from './suite';
-export * from './used-site';
-export * from './world';
-export { certify } from './certificate';
+export * from './console.ts';
+export * from './mta.ts';
+export * from './operator.ts';
+export { until } from './process.ts';
+export * from './suite.ts';
+export * from './used-site.ts';
+export * from './world.ts';
+export { certify } from './certificate.ts';

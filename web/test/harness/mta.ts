@@ -6,7 +6,7 @@ import { request, type IncomingMessage } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { userInfo } from 'node:os';
 import { text } from 'node:stream/consumers';
-import { Daemon, run } from './process';
+import { Daemon, run } from './process.ts';
 
 export type Attributes = Record<string, unknown>;
 
@@ -56,6 +56,10 @@ export interface Load {
 }
 
 export class Mta {
+  readonly name: string;
+  readonly directory: string;
+  readonly address: string;
+  readonly port: number;
   readonly mtaName: string;
   readonly password = 'secret';
   readonly country: string;
@@ -71,12 +75,11 @@ export class Mta {
   private daemon?: Daemon;
   private loadAddress?: string;
 
-  constructor(
-    readonly name: string,
-    readonly directory: string,
-    readonly address: string,
-    readonly port: number,
-  ) {
+  constructor(name: string, directory: string, address: string, port: number) {
+    this.name = name;
+    this.directory = directory;
+    this.address = address;
+    this.port = port;
     mkdirSync(directory);
     this.mtaName = name.toUpperCase();
     this.country = COUNTRIES[name] ?? 'GB';

@@ -4,7 +4,7 @@ import type Axe from 'axe-core';
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
-import { PASSWORD } from './mta';
+import { PASSWORD } from './mta.ts';
 
 declare const axe: typeof Axe;
 
@@ -52,10 +52,13 @@ function tooWide(gridsToo: boolean): string[] {
 }
 
 export class Operator {
-  constructor(
-    readonly page: Page,
-    private acts: string[],
-  ) {}
+  readonly page: Page;
+  private acts: string[];
+
+  constructor(page: Page, acts: string[]) {
+    this.page = page;
+    this.acts = acts;
+  }
 
   /** A text must be the whole name. */
   role = (role: Parameters<Page['getByRole']>[0], name?: Name) =>
@@ -146,7 +149,9 @@ export class Operator {
     await this.seesNo(page.locator('.skeleton'));
     if (process.env.SHOTS) await this.shoot(`${process.env.SHOTS}/${name}`);
     if (!(await page.evaluate(() => 'axe' in window))) {
-      await page.evaluate(readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8'));
+      await page.evaluate(
+        readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8'),
+      );
     }
     const found: string[] = [];
     for (const colorScheme of SCHEMES) {

@@ -49,15 +49,13 @@ process.on('exit', () => running.forEach((child) => child.kill('SIGKILL')));
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
 export class Daemon {
+  private name: string;
   /** The end of what it has written. */
   output = '';
   private child: ChildProcess;
 
-  constructor(
-    private name: string,
-    configuration: string,
-    environment: Record<string, string> = {},
-  ) {
+  constructor(name: string, configuration: string, environment: Record<string, string> = {}) {
+    this.name = name;
     const env = { ...process.env, ...environment };
     this.child = spawn(program(name), ['-c', configuration], { env });
     const keep = (text: unknown) => (this.output = (this.output + String(text)).slice(-8000));

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Browser tests and tasks, on node:test.
 import assert from 'node:assert/strict';
-import { test as nodeTest } from 'node:test';
-import TASKS from '../tasks.json';
-import { closeBrowser } from './browser';
-import { BUILD } from './process';
-import { World } from './world';
+import { after, test as nodeTest } from 'node:test';
+import TASKS from '../tasks.json' with { type: 'json' };
+import { closeBrowser } from './browser.ts';
+import { BUILD } from './process.ts';
+import { World } from './world.ts';
 
 type Body = (world: World) => Promise<void>;
 
 let sharedWorld: World | undefined;
-/** Node 18 runs no after() of a whole file while child processes live, so the last test cleans up. */
-let remaining = 0;
+
+after(async () => {
+  await sharedWorld?.close();
+  await closeBrowser();
+});
 
 /** MTAs and consoles for several tests of a file, made when the first asks for them. */
 export function shared<T>(make: (world: World) => Promise<T>): () => Promise<T> {
@@ -32,7 +35,6 @@ async function leaveEvidence(name: string, world: World): Promise<void> {
 /** It also fails on a page error, a violation of the CSP or a request to another host. */
 export function test(name: string, body: Body): void {
   if (!new RegExp(process.env.ONLY ?? '').test(name)) return;
-  remaining++;
   void nodeTest(name, async () => {
     const world = new World();
     try {
@@ -43,10 +45,6 @@ export function test(name: string, body: Body): void {
       throw error;
     } finally {
       await world.close();
-      if (--remaining === 0) {
-        await sharedWorld?.close();
-        await closeBrowser();
-      }
     }
   });
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // A site that has been in use for ten months. A page that works only on objects that were just
 // created, on one page of mail, or for one administrator at a time, fails here.
-import { Calendar } from './calendar';
-import type { Attributes, Mta } from './mta';
-import type { World } from './world';
+import { Calendar } from './calendar.ts';
+import type { Attributes, Mta } from './mta.ts';
+import type { World } from './world.ts';
 
 const HOUR = 3600;
 const DAY = 24 * HOUR;

@@ -3,14 +3,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { BrowserContext } from 'playwright-core';
-import { newProfile } from './browser';
-import { AdminConsole } from './console';
-import { startDatabase, type Database } from './database';
-import { AftnGateway } from './aftn';
-import { Gateway } from './gateway';
-import { freePort, freshAddress, Mta, PASSWORD, type ACCOUNTS, type Attributes } from './mta';
-import { Operator } from './operator';
-import { until } from './process';
+import { newProfile } from './browser.ts';
+import { AdminConsole } from './console.ts';
+import { startDatabase, type Database } from './database.ts';
+import { AftnGateway } from './aftn.ts';
+import { Gateway } from './gateway.ts';
+import { freePort, freshAddress, Mta, PASSWORD, type ACCOUNTS, type Attributes } from './mta.ts';
+import { Operator } from './operator.ts';
+import { until } from './process.ts';
 
 export class World {
   readonly directory = mkdtempSync(`${tmpdir()}/x400-`);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What tools/screenshots runs.
-import { withQuery } from '../../src/format';
-import { test, type Operator, type World } from '../harness';
-import { scene } from './scene';
+import { withQuery } from '../../src/format.ts';
+import { test, type Operator, type World } from '../harness/index.ts';
+import { scene } from './scene.ts';
 
 const [mode, directory] = process.argv.slice(2);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A hub in London with five neighbours, of which Berne refuses its password.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { certify, type Mta, type World } from '../harness';
+import { certify, type Mta, type World } from '../harness/index.ts';
 
 const PEOPLE = ['Clara Keller', 'Urs Meier', 'Lea Brunner', 'Jonas Frei', 'Mia Graf'];
 const SENDERS = ['Ann Smith', 'Tom Baker', 'Priya Shah'];

@@ -8,7 +8,7 @@ import {
   shortAddress,
   userTable,
   withAddresses,
-} from '../../src/address';
+} from '../../src/address.ts';
 
 const ANN = '/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/';
 const SHOWN = 'G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB';

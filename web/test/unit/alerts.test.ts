@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clearedAlertsIn, openAlertsIn, soundsAlarm } from '../../src/alert-rows';
+import { clearedAlertsIn, openAlertsIn, soundsAlarm } from '../../src/alert-rows.ts';
 
 const entry = (id: string, members: Partial<Api.Attention> = {}): Api.Attention => ({
   id,

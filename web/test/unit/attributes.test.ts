@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { meaning, textWithUnit } from '../../src/pages/directory/values';
-import { addressOf, domainOf, partsOf, sampleOf } from '../../src/pages/directory/widgets/address';
-import { parseWeek, printWeek } from '../../src/pages/directory/widgets/week';
+import { meaning, textWithUnit } from '../../src/pages/directory/values.ts';
+import {
+  addressOf,
+  domainOf,
+  partsOf,
+  sampleOf,
+} from '../../src/pages/directory/widgets/address.ts';
+import { parseWeek, printWeek } from '../../src/pages/directory/widgets/week.ts';
 
 void test('one of a unit is singular', () => {
   const shown = (value: number) =>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mergeLists } from '../../src/pages/directory/list-merge';
+import { mergeLists } from '../../src/pages/directory/list-merge.ts';
 
 test('two edits of a list are joined unless they contradict each other', () => {
   for (const [then, theirs, yours, merged] of [

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mergePatch } from '../../src/merge';
+import { mergePatch } from '../../src/merge.ts';
 import {
   quoteValue,
   suggest,
@@ -9,8 +9,8 @@ import {
   termValue,
   toggleTerm,
   withTerm,
-} from '../../src/ui/filter-terms';
-import { keepOrder, sortRows } from '../../src/ui/grid-order';
+} from '../../src/ui/filter-terms.ts';
+import { keepOrder, sortRows } from '../../src/ui/grid-order.ts';
 
 test('a merge patch changes a copy, and only what it names', () => {
   const before = { same: { a: 1 }, other: { a: 1, b: 2 }, list: [1, 2] };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { firstActivity, roundTop, stairs, withoutGaps } from '../../src/ui/plot-scale';
-import { timeTicks } from '../../src/ui/plot-ticks';
+import { firstActivity, roundTop, stairs, withoutGaps } from '../../src/ui/plot-scale.ts';
+import { timeTicks } from '../../src/ui/plot-ticks.ts';
 
 void test('the axis ends at a round number that no value exceeds', () => {
   assert.deepEqual(

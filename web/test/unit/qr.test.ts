@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { qrCode } from '../../src/qr';
+import { qrCode } from '../../src/qr.ts';
 
 const digest = (text: string) =>
   createHash('sha256')

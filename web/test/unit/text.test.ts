@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { encodePath, nameOf, plural, size, withQuery } from '../../src/format';
-import { csv, shellCommand, visible } from '../../src/text';
+import { encodePath, nameOf, plural, size, withQuery } from '../../src/format.ts';
+import { csv, shellCommand, visible } from '../../src/text.ts';
 
 test('control characters and direction marks become visible, scripts stay', () => {
   assert.equal(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { duration, formatTime, relative, type TimeStyle } from '../../src/time';
+import { duration, formatTime, relative, type TimeStyle } from '../../src/time.ts';
 
 process.env.TZ = 'Europe/Paris';
 const NOW = Date.parse('2026-12-17T15:30Z');

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who may sign in, who has, and what they did.
 import { useState } from 'preact/hooks';
-import { now } from '../../clock';
-import { encodeSegment, nameOf, withQuery } from '../../format';
-import { OwnPassword } from '../../frame/dialogs';
-import { ACCOUNT_PASSWORD, useNewPassword } from '../../frame/new-password';
-import { live } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
-import { navigate, param } from '../../router';
-import { may, session } from '../../session';
-import { shellCommand } from '../../text';
-import { iso } from '../../time';
+import { now } from '../../clock.ts';
+import { encodeSegment, nameOf, withQuery } from '../../format.ts';
+import { OwnPassword } from '../../frame/dialogs.tsx';
+import { ACCOUNT_PASSWORD, useNewPassword } from '../../frame/new-password.tsx';
+import { live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
+import { navigate, param } from '../../router.ts';
+import { may, session } from '../../session.ts';
+import { shellCommand } from '../../text.ts';
+import { iso } from '../../time.ts';
 import {
   Button,
   Empty,
@@ -25,16 +25,16 @@ import {
   Text,
   Time,
   type Column,
-} from '../../ui';
-import { changeOf, useObject } from '../changes/change';
-import { ChangeDialog, ReviewEdit } from '../changes/edit';
-import { DeleteDialog } from '../directory/actions';
-import { Properties } from '../directory/properties';
-import { RecentEvents } from '../events/recent';
-import { Source } from '../people/words';
-import { NewAccount } from './new-account';
-import { Sessions } from './sessions';
-import { Tokens } from './tokens';
+} from '../../ui/index.ts';
+import { changeOf, useObject } from '../changes/change.ts';
+import { ChangeDialog, ReviewEdit } from '../changes/edit.tsx';
+import { DeleteDialog } from '../directory/actions.tsx';
+import { Properties } from '../directory/properties.tsx';
+import { RecentEvents } from '../events/recent.tsx';
+import { Source } from '../people/words.tsx';
+import { NewAccount } from './new-account.tsx';
+import { Sessions } from './sessions.tsx';
+import { Tokens } from './tokens.tsx';
 
 /** With the attributes that its object sets. */
 interface Account extends Partial<Api.Account> {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from 'preact/hooks';
-import { session } from '../../session';
-import { Checkbox, SelectField, TextField } from '../../ui';
-import { changeOf } from '../changes/change';
-import { ChangeDialog } from '../changes/edit';
-import { whatIsWrongWithName } from '../directory/names';
-import { applyCommand, asYaml } from '../directory/values';
+import { session } from '../../session.ts';
+import { Checkbox, SelectField, TextField } from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { ChangeDialog } from '../changes/edit.tsx';
+import { whatIsWrongWithName } from '../directory/names.ts';
+import { applyCommand, asYaml } from '../directory/values.ts';
 
 const ROLES = [
   ['viewer', 'Viewer: read-only access'],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { call } from '../../api';
-import type { Resource } from '../../resource';
-import { Button, Grid, Loaded, Relative, Time, toast, type Column } from '../../ui';
+import { call } from '../../api.ts';
+import type { Resource } from '../../resource.ts';
+import { Button, Grid, Loaded, Relative, Time, toast, type Column } from '../../ui/index.ts';
 
 export function Sessions({ resource }: { resource: Resource<Console.Sessions> }) {
   async function end({ id, name }: Console.OpenSession) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists, creates and revokes the tokens with which applications send and receive mail.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { now } from '../../clock';
-import { useApi } from '../../resource';
-import { may } from '../../session';
+import { call } from '../../api.ts';
+import { now } from '../../clock.ts';
+import { useApi } from '../../resource.ts';
+import { may } from '../../session.ts';
 import {
   Button,
   Command,
@@ -19,7 +19,7 @@ import {
   Time,
   toast,
   type Column,
-} from '../../ui';
+} from '../../ui/index.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const LIFETIMES = [

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The control position of the gateways to the AFTN. The path is gateway, tab, and case or entry.
 import { useEffect } from 'preact/hooks';
-import { withQuery } from '../../format';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
-import { navigate, param } from '../../router';
-import { Empty, Loaded, PageHead, Tabs } from '../../ui';
-import { AftnMap } from '../directory/aftn-map';
-import { SoundButton } from '../now/sound';
+import { withQuery } from '../../format.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
+import { navigate, param } from '../../router.ts';
+import { Empty, Loaded, PageHead, Tabs } from '../../ui/index.ts';
+import { AftnMap } from '../directory/aftn-map.tsx';
+import { SoundButton } from '../now/sound.tsx';
 import './aftn.css';
-import { Cases } from './cases';
-import { Channel, ChannelButtons, isHeard, isWell } from './channel';
-import { aftnHref, Journal } from './journal';
-import { ordersGiven } from './orders';
+import { Cases } from './cases.tsx';
+import { Channel, ChannelButtons, isHeard, isWell } from './channel.tsx';
+import { aftnHref, Journal } from './journal.tsx';
+import { ordersGiven } from './orders.tsx';
 
 const REFRESH_MS = 1000;
 const TABS = { cases: 'Cases', closed: 'Closed cases', journal: 'Journal', addresses: 'Addresses' };

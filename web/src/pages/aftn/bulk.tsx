@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Resends many journal entries, or applies one action to many cases.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { Checkbox, SelectField, TextField } from '../../ui';
-import type { SelectedProps } from '../bulk/bar';
-import { BulkDialog, RESEND } from '../bulk/dialog';
-import { A_COPY, oneByOne, type Item } from '../bulk/plan';
-import { ordersGiven, WORLDS } from './orders';
+import { call } from '../../api.ts';
+import { Checkbox, SelectField, TextField } from '../../ui/index.ts';
+import type { SelectedProps } from '../bulk/bar.tsx';
+import { BulkDialog, RESEND } from '../bulk/dialog.tsx';
+import { A_COPY, oneByOne, type Item } from '../bulk/plan.ts';
+import { ordersGiven, WORLDS } from './orders.tsx';
 
 type Props<T> = SelectedProps<T> & { gateway: string };
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cases that need a person. Their words and their actions come from the gateway.
 import { useEffect, useState } from 'preact/hooks';
-import { call } from '../../api';
-import { plural, withQuery, type Query } from '../../format';
-import { useApi } from '../../resource';
-import { param } from '../../router';
+import { call } from '../../api.ts';
+import { plural, withQuery, type Query } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { param } from '../../router.ts';
 import {
   Empty,
   FilterBox,
@@ -18,14 +18,14 @@ import {
   Time,
   type Column,
   type Tone,
-} from '../../ui';
-import { BulkBar } from '../bulk/bar';
-import { useRowSelection } from '../bulk/rows';
-import { AftnMap } from '../directory/aftn-map';
-import { usePaging } from '../mailboxes/paging';
-import { HandleCases } from './bulk';
-import { aftnHref, Message, priorityColumn } from './journal';
-import { Actions, ordersGiven } from './orders';
+} from '../../ui/index.ts';
+import { BulkBar } from '../bulk/bar.tsx';
+import { useRowSelection } from '../bulk/rows.ts';
+import { AftnMap } from '../directory/aftn-map.tsx';
+import { usePaging } from '../mailboxes/paging.tsx';
+import { HandleCases } from './bulk.tsx';
+import { aftnHref, Message, priorityColumn } from './journal.tsx';
+import { Actions, ordersGiven } from './orders.tsx';
 
 interface Props {
   gateway: Api.Gateway;

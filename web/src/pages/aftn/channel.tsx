@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is always in view of a channel: its state, its last numbers, and the tables that it uses.
 import { useState } from 'preact/hooks';
-import { count } from '../../format';
-import { Button, Command, Notice, Text, Time } from '../../ui';
-import { queueHref } from '../connectors/links';
-import { aftnHref } from './journal';
-import { CloseDialog, DraftDialog, NumbersDialog, order } from './orders';
+import { count } from '../../format.ts';
+import { Button, Command, Notice, Text, Time } from '../../ui/index.ts';
+import { queueHref } from '../connectors/links.ts';
+import { aftnHref } from './journal.tsx';
+import { CloseDialog, DraftDialog, NumbersDialog, order } from './orders.tsx';
 
 /** Of a gateway that has stopped, the MTA still knows what it said last. */
 export const isHeard = (g: Api.Gateway) => g.source === 'told' && g.state !== 'stopped';

@@ -2,10 +2,10 @@
 // The journal of an AFTN gateway: one search through it and the MTA's tracking, a message's way
 // through both worlds, and the export.
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { call, type Answer } from '../../api';
-import { plural, withQuery, type Query } from '../../format';
-import { useApi } from '../../resource';
-import { param, setParams } from '../../router';
+import { call, type Answer } from '../../api.ts';
+import { plural, withQuery, type Query } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { param, setParams } from '../../router.ts';
 import {
   Button,
   download,
@@ -24,14 +24,14 @@ import {
   Time,
   toast,
   type Column,
-} from '../../ui';
-import { BulkBar, type SelectedProps } from '../bulk/bar';
-import { useRowSelection } from '../bulk/rows';
-import { usePaging } from '../mailboxes/paging';
-import { TimeLine } from '../track/timeline';
-import { ResendEntries } from './bulk';
-import { Actions, ordersGiven } from './orders';
-import { Tracked } from './tracked';
+} from '../../ui/index.ts';
+import { BulkBar, type SelectedProps } from '../bulk/bar.tsx';
+import { useRowSelection } from '../bulk/rows.ts';
+import { usePaging } from '../mailboxes/paging.tsx';
+import { TimeLine } from '../track/timeline.tsx';
+import { ResendEntries } from './bulk.tsx';
+import { Actions, ordersGiven } from './orders.tsx';
+import { Tracked } from './tracked.tsx';
 
 export const aftnHref = (...parts: string[]) => `/aftn/${parts.map(encodeURIComponent).join('/')}`;
 

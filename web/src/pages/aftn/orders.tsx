@@ -2,14 +2,22 @@
 // The operator's orders to an AFTN gateway, and the dialogs in which they are given.
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { plural } from '../../format';
-import type { Need } from '../../session';
-import { attempt, Button, Dialog, SelectField, TextArea, TextField, toast } from '../../ui';
-import { changeOf } from '../changes/change';
-import { ChangeDialog } from '../changes/edit';
-import { applyCommand, asYaml } from '../directory/values';
-import { OrderPreview } from './preview';
+import { call } from '../../api.ts';
+import { plural } from '../../format.ts';
+import type { Need } from '../../session.ts';
+import {
+  attempt,
+  Button,
+  Dialog,
+  SelectField,
+  TextArea,
+  TextField,
+  toast,
+} from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { ChangeDialog } from '../changes/edit.tsx';
+import { applyCommand, asYaml } from '../directory/values.ts';
+import { OrderPreview } from './preview.tsx';
 
 /** Counts the orders of this browser, so that what is shown follows them at once. */
 export const ordersGiven = signal(0);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Previews a draft as it would be sent on an AFTN channel. The gateway generates the texts.
-import { call } from '../../api';
-import { useLoad, useSettled, type Resource } from '../../resource';
-import { Notice, Text } from '../../ui';
+import { call } from '../../api.ts';
+import { useLoad, useSettled, type Resource } from '../../resource.ts';
+import { Notice, Text } from '../../ui/index.ts';
 import './aftn.css';
 
 export type Preview = Api.AftnPreview & { gateway: string; isSupposed?: boolean };

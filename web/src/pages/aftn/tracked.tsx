@@ -2,13 +2,13 @@
 // The half of the search that asks the MTA, because a message is in no journal while it waits for
 // its channel. Tracking has no index, so beyond its first page only messages that still wait are
 // sought, back to the oldest of them.
-import { call, type Answer } from '../../api';
-import { localId, plural, withQuery } from '../../format';
-import { useLoad } from '../../resource';
-import { Grid, Notice, Section, Text, Time, type Column } from '../../ui';
-import { Correspondent } from '../correspondent';
-import { RowLabel } from '../message/label';
-import { summaryOf } from '../track/words';
+import { call, type Answer } from '../../api.ts';
+import { localId, plural, withQuery } from '../../format.ts';
+import { useLoad } from '../../resource.ts';
+import { Grid, Notice, Section, Text, Time, type Column } from '../../ui/index.ts';
+import { Correspondent } from '../correspondent.tsx';
+import { RowLabel } from '../message/label.tsx';
+import { summaryOf } from '../track/words.ts';
 
 const ROWS = 10;
 const CLOCKS_DIFFER_MS = 60_000;

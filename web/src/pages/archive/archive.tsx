@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The archive of the mailboxes' mail: its search, and the export of what was found.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { count, nameOf, plural, size, withQuery, type Query } from '../../format';
-import { live } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
-import { param, setParams } from '../../router';
-import { whyNot } from '../../session';
-import { shellCommand } from '../../text';
-import { iso } from '../../time';
+import { call } from '../../api.ts';
+import { count, nameOf, plural, size, withQuery, type Query } from '../../format.ts';
+import { live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
+import { param, setParams } from '../../router.ts';
+import { whyNot } from '../../session.ts';
+import { shellCommand } from '../../text.ts';
+import { iso } from '../../time.ts';
 import {
   Button,
   CopyAsCtl,
@@ -24,18 +24,18 @@ import {
   Text,
   Time,
   type Column,
-} from '../../ui';
-import { BulkBar, type SelectedProps } from '../bulk/bar';
-import { useRowSelection, type RowSelection } from '../bulk/rows';
-import { changeOf } from '../changes/change';
-import { Review } from '../changes/review';
-import { fieldHref } from '../connectors/links';
-import { Correspondent } from '../correspondent';
-import { CHANGE } from '../mailboxes/entry-actions';
-import { usePaging } from '../mailboxes/paging';
-import { RowLabel } from '../message/label';
-import { ArchivedMessage } from './entry';
-import { ResendDialog } from './resend';
+} from '../../ui/index.ts';
+import { BulkBar, type SelectedProps } from '../bulk/bar.tsx';
+import { useRowSelection, type RowSelection } from '../bulk/rows.ts';
+import { changeOf } from '../changes/change.ts';
+import { Review } from '../changes/review.tsx';
+import { fieldHref } from '../connectors/links.ts';
+import { Correspondent } from '../correspondent.tsx';
+import { CHANGE } from '../mailboxes/entry-actions.tsx';
+import { usePaging } from '../mailboxes/paging.tsx';
+import { RowLabel } from '../message/label.tsx';
+import { ArchivedMessage } from './entry.tsx';
+import { ResendDialog } from './resend.tsx';
 
 type Row = Api.ArchiveEntry;
 type Keeping = Pick<Api.ArchivePage, 'enabled' | 'retention-days'>;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // /archive/NUMBER: one archived message or report. Reading it changes nothing.
-import { shortAddress } from '../../address';
-import { count, nameOf, withQuery } from '../../format';
-import { useApi } from '../../resource';
-import { param, withParams } from '../../router';
-import { Facts, Loaded, PageHead, Tabs, Text, Time } from '../../ui';
+import { shortAddress } from '../../address.ts';
+import { count, nameOf, withQuery } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { param, withParams } from '../../router.ts';
+import { Facts, Loaded, PageHead, Tabs, Text, Time } from '../../ui/index.ts';
 import {
   EnvelopeFacts,
   hasContent,
@@ -12,12 +12,12 @@ import {
   Results,
   Trace,
   trackLink,
-} from '../message/envelope';
+} from '../message/envelope.tsx';
 import '../message/message.css';
-import { Label, Signature } from '../message/label';
-import { Octets } from '../message/octets';
-import { Download, Reading, useReading } from '../message/reading';
-import { Resend } from './resend';
+import { Label, Signature } from '../message/label.tsx';
+import { Octets } from '../message/octets.tsx';
+import { Download, Reading, useReading } from '../message/reading.tsx';
+import { Resend } from './resend.tsx';
 
 function firstRecipient({ recipients: [first, ...others] = [] }: Api.Envelope): string {
   return shortAddress(first?.address) + (others.length ? ` and ${count(others.length)} more` : '');

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Resends messages from the archive or from a mailbox.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { useApi, useSettled } from '../../resource';
-import { Button, TextField } from '../../ui';
-import type { SelectedProps } from '../bulk/bar';
-import { BulkDialog, RESEND } from '../bulk/dialog';
-import { A_COPY, oneByOne, type Item } from '../bulk/plan';
-import { mailboxChanges } from '../mailboxes/draft';
-import { CHANGE } from '../mailboxes/entry-actions';
+import { call } from '../../api.ts';
+import { useApi, useSettled } from '../../resource.ts';
+import { Button, TextField } from '../../ui/index.ts';
+import type { SelectedProps } from '../bulk/bar.tsx';
+import { BulkDialog, RESEND } from '../bulk/dialog.tsx';
+import { A_COPY, oneByOne, type Item } from '../bulk/plan.ts';
+import { mailboxChanges } from '../mailboxes/draft.ts';
+import { CHANGE } from '../mailboxes/entry-actions.tsx';
 
 type Row = Pick<
   Api.ArchiveEntry,

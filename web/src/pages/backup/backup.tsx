@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Making a backup of the store, when the last was made, and how to restore one.
 import { useState } from 'preact/hooks';
-import { isCleared, toneOf } from '../../alert-rows';
-import { apiUrl, call } from '../../api';
-import { now } from '../../clock';
-import { plural, size } from '../../format';
-import { live } from '../../live';
-import { useApi, useLoad } from '../../resource';
-import { iso } from '../../time';
+import { isCleared, toneOf } from '../../alert-rows.ts';
+import { apiUrl, call } from '../../api.ts';
+import { now } from '../../clock.ts';
+import { plural, size } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi, useLoad } from '../../resource.ts';
+import { iso } from '../../time.ts';
 import {
   Button,
   Command,
@@ -19,7 +19,7 @@ import {
   startDownload,
   Text,
   Time,
-} from '../../ui';
+} from '../../ui/index.ts';
 import './backup.css';
 
 /** A browser that has not asked for the file by then has been told not to. */

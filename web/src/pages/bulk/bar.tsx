@@ -2,11 +2,11 @@
 // The selection bar of a list that is shown a page at a time, and the dialogs of its actions.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Query } from '../../format';
-import { useLoad, type Resource } from '../../resource';
-import type { Need } from '../../session';
-import { Button, SelectionBar } from '../../ui';
-import type { RowSelection } from './rows';
+import type { Query } from '../../format.ts';
+import { useLoad, type Resource } from '../../resource.ts';
+import type { Need } from '../../session.ts';
+import { Button, SelectionBar } from '../../ui/index.ts';
+import type { RowSelection } from './rows.ts';
 
 export interface SelectedProps<T> {
   /** Newest first. */

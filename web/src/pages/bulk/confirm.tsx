@@ -2,10 +2,19 @@
 // Confirms an action on many messages: how many, by which filter, from when, and whose they are.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { count, plural } from '../../format';
-import { useLoad } from '../../resource';
-import { Button, Dialog, ErrorNotice, Facts, Notice, Text, TextField, Time } from '../../ui';
+import { call } from '../../api.ts';
+import { count, plural } from '../../format.ts';
+import { useLoad } from '../../resource.ts';
+import {
+  Button,
+  Dialog,
+  ErrorNotice,
+  Facts,
+  Notice,
+  Text,
+  TextField,
+  Time,
+} from '../../ui/index.ts';
 
 const TYPED_ABOVE = 100;
 const LINES_SHOWN = 8;

@@ -2,10 +2,10 @@
 // Previews and confirms an action on many items, runs it, and reports the outcome.
 import type { ComponentChildren } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { count, plural } from '../../format';
-import { Button, Dialog, downloadCsv, ErrorNotice, Notice, Text, toast } from '../../ui';
-import type { SelectedProps } from './bar';
-import { Confirm, Lines, type Words } from './confirm';
+import { count, plural } from '../../format.ts';
+import { Button, Dialog, downloadCsv, ErrorNotice, Notice, Text, toast } from '../../ui/index.ts';
+import type { SelectedProps } from './bar.tsx';
+import { Confirm, Lines, type Words } from './confirm.tsx';
 import {
   countedLines,
   newKey,
@@ -14,8 +14,8 @@ import {
   type Item,
   type Progress,
   type Sender,
-} from './plan';
-import { forgetRun, resumeRun, savePosition, saveRun } from './unfinished';
+} from './plan.ts';
+import { forgetRun, resumeRun, savePosition, saveRun } from './unfinished.ts';
 
 export const RESEND: Words = { verb: 'Resend', done: 'resent', one: 'message', many: 'messages' };
 

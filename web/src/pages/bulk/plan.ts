@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // An action on many journal entries, cases or stored messages. As in x400ctl, the selection is fixed
 // first, and the requests are then sent one after the other, oldest item first.
-import { asApiError } from '../../api';
-import { count, type Query } from '../../format';
-import type { Summary } from './confirm';
+import { asApiError } from '../../api.ts';
+import { count, type Query } from '../../format.ts';
+import type { Summary } from './confirm.tsx';
 
 const ADDRESSES_MOST = 1000;
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The selection in a list that is shown a page at a time. It extends over all pages.
 import { useLayoutEffect, useMemo } from 'preact/hooks';
-import { apiUrl } from '../../api';
-import { clockOffset } from '../../clock';
-import type { Query } from '../../format';
-import type { Resource } from '../../resource';
-import { startDownload, useSelection, type Selection } from '../../ui';
-import { allRows } from './plan';
+import { apiUrl } from '../../api.ts';
+import { clockOffset } from '../../clock.ts';
+import type { Query } from '../../format.ts';
+import type { Resource } from '../../resource.ts';
+import { startDownload, useSelection, type Selection } from '../../ui/index.ts';
+import { allRows } from './plan.ts';
 
 /** The IDs of a download have to fit into its URL. */
 const NAMED_IN_URL = 500;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the progress of a resend in the browser, so that it can continue after a reload. The
 // selection is kept too, because repeating the search would also find the new copies.
-import type { Item } from './plan';
+import type { Item } from './plan.ts';
 
 export interface Unfinished {
   /** With the same key, the request that was interrupted can be repeated safely. */

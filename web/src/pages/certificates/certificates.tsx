@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // All files of certificates and revocation lists, those that need an operator first.
-import { call } from '../../api';
-import { plural } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { param } from '../../router';
-import { iso } from '../../time';
+import { call } from '../../api.ts';
+import { plural } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { param } from '../../router.ts';
+import { iso } from '../../time.ts';
 import {
   Button,
   CopyAsCtl,
@@ -17,9 +17,9 @@ import {
   State,
   toast,
   type Column,
-} from '../../ui';
-import { CertificateFile } from './file';
-import { certificateHref, commonName, isOfConsole, purposeOf, STATES, userOf } from './words';
+} from '../../ui/index.ts';
+import { CertificateFile } from './file.tsx';
+import { certificateHref, commonName, isOfConsole, purposeOf, STATES, userOf } from './words.ts';
 import './certificates.css';
 
 type File = Api.Certificate;

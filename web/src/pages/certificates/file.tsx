@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // One file of certificates or revocation lists: what is wrong, what is in use, and how to renew it.
 import type { ComponentChildren } from 'preact';
-import { count, nameOf } from '../../format';
-import { Facts, Notice, PageHead, Section, Text, Time } from '../../ui';
-import { fieldHref } from '../connectors/links';
-import { commonName, isOfConsole, isOurs, purposeOf, STATES, userOf } from './words';
+import { count, nameOf } from '../../format.ts';
+import { Facts, Notice, PageHead, Section, Text, Time } from '../../ui/index.ts';
+import { fieldHref } from '../connectors/links.ts';
+import { commonName, isOfConsole, isOurs, purposeOf, STATES, userOf } from './words.ts';
 
 interface Props {
   file: Api.Certificate;

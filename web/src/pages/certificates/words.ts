@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Display texts for certificate files. x400d determines the state of each file.
-import { nameOf, withQuery } from '../../format';
-import type { Tone } from '../../ui';
+import { nameOf, withQuery } from '../../format.ts';
+import type { Tone } from '../../ui/index.ts';
 
 /** The colour and label of each state, with the most severe first. */
 export const STATES: Record<Api.Certificate['state'], [Tone, string]> = {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // A change of the configuration, as a page describes it. Only review.tsx sends one.
-import { call, type Body, type Request, type Route } from '../../api';
-import type { Query } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
+import { call, type Body, type Request, type Route } from '../../api.ts';
+import type { Query } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
 
 export interface Change extends Request {
   route: Route;

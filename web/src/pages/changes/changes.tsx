@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes: the revisions of the configuration, and site files.
 import { useRef, useState } from 'preact/hooks';
-import { count, withQuery } from '../../format';
-import { useKeys } from '../../keys';
-import { live } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
-import { param, setParams } from '../../router';
-import { Button, Empty, Facts, Loaded, Notice, PageHead, Split, Time } from '../../ui';
-import { Difference } from './difference';
-import { History, NOT_KEPT } from './history';
-import { RevertDialog } from './review';
-import { ApplyFile, Export } from './site-file';
+import { count, withQuery } from '../../format.ts';
+import { useKeys } from '../../keys.ts';
+import { live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
+import { param, setParams } from '../../router.ts';
+import { Button, Empty, Facts, Loaded, Notice, PageHead, Split, Time } from '../../ui/index.ts';
+import { Difference } from './difference.tsx';
+import { History, NOT_KEPT } from './history.tsx';
+import { RevertDialog } from './review.tsx';
+import { ApplyFile, Export } from './site-file.tsx';
 
 const OBJECTS_LOADED = 2000;
 const REVISIONS_KEPT = 1000;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The results of a dry run other than the diff: errors, impact, warnings and affected queued mail.
-import { shortAddress } from '../../address';
-import type { ApiError } from '../../api';
-import { count, nameOf, plural } from '../../format';
-import { ErrorNotice, Notice, Text } from '../../ui';
-import { errorsOf } from '../directory/draft';
-import { HIDDEN } from '../directory/values';
+import { shortAddress } from '../../address.ts';
+import type { ApiError } from '../../api.ts';
+import { count, nameOf, plural } from '../../format.ts';
+import { ErrorNotice, Notice, Text } from '../../ui/index.ts';
+import { errorsOf } from '../directory/draft.ts';
+import { HIDDEN } from '../directory/values.ts';
 
 const WARNINGS_SHOWN = 10;
 const ROUTING_CHANGES_SHOWN = 4;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // A difference between two configurations, by object.
 import { useState } from 'preact/hooks';
-import { count, nameOf, plural } from '../../format';
-import { Button, Text } from '../../ui';
-import { parentOf } from '../directory/names';
-import { TAKES_EFFECT, useSchema } from '../directory/schema';
-import { HIDDEN, textWithUnit, valueText } from '../directory/values';
+import { count, nameOf, plural } from '../../format.ts';
+import { Button, Text } from '../../ui/index.ts';
+import { parentOf } from '../directory/names.ts';
+import { TAKES_EFFECT, useSchema } from '../directory/schema.ts';
+import { HIDDEN, textWithUnit, valueText } from '../directory/values.ts';
 import './changes.css';
 
 const OBJECTS_AT_ONCE = 50;

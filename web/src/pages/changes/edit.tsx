@@ -2,14 +2,14 @@
 // The two ways into a review: edits of an object, and a dialog that first asks for a few values.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ApiError } from '../../api';
-import { Dialog } from '../../ui';
-import { ChangedNotice, Conflict, threeWays, type Side } from '../directory/conflict';
-import { errorsOf } from '../directory/draft';
-import { useSchema } from '../directory/schema';
-import { ownValues, same, setCommand } from '../directory/values';
-import { changeOf, useObject, type Change } from './change';
-import { Review, type ReviewProps } from './review';
+import type { ApiError } from '../../api.ts';
+import { Dialog } from '../../ui/index.ts';
+import { ChangedNotice, Conflict, threeWays, type Side } from '../directory/conflict.tsx';
+import { errorsOf } from '../directory/draft.ts';
+import { useSchema } from '../directory/schema.ts';
+import { ownValues, same, setCommand } from '../directory/values.ts';
+import { changeOf, useObject, type Change } from './change.ts';
+import { Review, type ReviewProps } from './review.tsx';
 
 interface EditProps extends Omit<ReviewProps, 'change' | 'command'> {
   /** The object as it was shown when the editing began. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Takes a file for a change. It is read once, so that what is applied is what was reviewed.
 import { useEffect, useRef } from 'preact/hooks';
-import { whyNot } from '../../session';
-import { attempt, Button } from '../../ui';
+import { whyNot } from '../../session.ts';
+import { attempt, Button } from '../../ui/index.ts';
 
 const LARGEST_MIB = 64;
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Revisions, newest first: of the whole directory, or of one object.
 import { useState } from 'preact/hooks';
-import { nameOf, plural, withQuery } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { Button, Empty, Loaded, Text, Time } from '../../ui';
-import { sideText } from './difference';
-import { RevertDialog } from './review';
+import { nameOf, plural, withQuery } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { Button, Empty, Loaded, Text, Time } from '../../ui/index.ts';
+import { sideText } from './difference.tsx';
+import { RevertDialog } from './review.tsx';
 
 export const NOT_KEPT = 'Details are not available because this revision is too old or too large';
 

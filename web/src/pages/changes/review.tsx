@@ -2,9 +2,9 @@
 // Every change of the configuration passes this dialog: dry run, Apply, Undo.
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { asApiError, call, type ApiError } from '../../api';
-import { nameOf, plural } from '../../format';
-import { useLoad } from '../../resource';
+import { asApiError, call, type ApiError } from '../../api.ts';
+import { nameOf, plural } from '../../format.ts';
+import { useLoad } from '../../resource.ts';
 import {
   attempt,
   Checkbox,
@@ -15,11 +15,11 @@ import {
   Skeleton,
   TextField,
   toast,
-} from '../../ui';
-import { ChangedNotice } from '../directory/conflict';
-import { same } from '../directory/values';
-import { begin, preview } from '../queue/jobs';
-import { changeOf, sendChange, type Change } from './change';
+} from '../../ui/index.ts';
+import { ChangedNotice } from '../directory/conflict.tsx';
+import { same } from '../directory/values.ts';
+import { begin, preview } from '../queue/jobs.tsx';
+import { changeOf, sendChange, type Change } from './change.ts';
 import {
   Impact,
   losesPassword,
@@ -30,9 +30,9 @@ import {
   Routing,
   SheetReport,
   Warnings,
-} from './consequences';
-import { Difference } from './difference';
-import { RulePreviews } from './rule-preview';
+} from './consequences.tsx';
+import { Difference } from './difference.tsx';
+import { RulePreviews } from './rule-preview.tsx';
 
 export interface ReviewProps {
   title: string;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a new or changed mail rule means, and whose mail it affects. x400d writes the texts.
-import { nameOf } from '../../format';
-import { Text } from '../../ui';
+import { nameOf } from '../../format.ts';
+import { Text } from '../../ui/index.ts';
 
 const EXAMPLES_SHOWN = 2;
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Site files: in by choosing or dropping one, out by export.
 import { useState } from 'preact/hooks';
-import { send } from '../../api';
-import { shellCommand } from '../../text';
-import { Checkbox, download, Menu } from '../../ui';
-import { changeOf } from './change';
-import { FileButton, type ReadFile } from './file-button';
-import { Review } from './review';
+import { send } from '../../api.ts';
+import { shellCommand } from '../../text.ts';
+import { Checkbox, download, Menu } from '../../ui/index.ts';
+import { changeOf } from './change.ts';
+import { FileButton, type ReadFile } from './file-button.tsx';
+import { Review } from './review.tsx';
 
 function ApplyDialog({ name, raw, onClose }: ReadFile & { onClose: () => void }) {
   const [text] = useState(() => new TextDecoder().decode(raw));

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which nodes run the MTA, when that changed, and how the other MTAs are.
-import { live, liveState } from '../../live';
-import { useApi, useLoad } from '../../resource';
-import { session } from '../../session';
-import { duration } from '../../time';
+import { live, liveState } from '../../live.ts';
+import { useApi, useLoad } from '../../resource.ts';
+import { session } from '../../session.ts';
+import { duration } from '../../time.ts';
 import {
   Empty,
   Grid,
@@ -15,12 +15,12 @@ import {
   Text,
   Time,
   type Column,
-} from '../../ui';
+} from '../../ui/index.ts';
 import './cluster.css';
-import { Members } from './members';
-import { ActiveNode, OtherNode } from './nodes';
-import { askPeers, type Peer } from './peers';
-import { loadStarts, type Start } from './starts';
+import { Members } from './members.tsx';
+import { ActiveNode, OtherNode } from './nodes.tsx';
+import { askPeers, type Peer } from './peers.ts';
+import { loadStarts, type Start } from './starts.ts';
 
 const STARTS_SHOWN = 10;
 const CLOCK_PRECISION_S = 2;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Takes a node out of service, and puts it back.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { Button, Dialog, type Tone } from '../../ui';
+import { call } from '../../api.ts';
+import { Button, Dialog, type Tone } from '../../ui/index.ts';
 
 export const TONES: Record<Api.NodeState, Tone> = {
   ready: 'ok',

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Nodes that work at once over one database.
-import { call } from '../../api';
-import { count, nameOf } from '../../format';
-import { connectorHref, live, stale } from '../../live';
-import { Button, Facts, Notice, State, Text, Time } from '../../ui';
-import { Drain, TONES } from './drain';
-import { Addresses, Card } from './nodes';
+import { call } from '../../api.ts';
+import { count, nameOf } from '../../format.ts';
+import { connectorHref, live, stale } from '../../live.ts';
+import { Button, Facts, Notice, State, Text, Time } from '../../ui/index.ts';
+import { Drain, TONES } from './drain.tsx';
+import { Addresses, Card } from './nodes.tsx';
 
 const QUEUES_SHOWN = 12;
 const MEANINGS: Partial<Record<Api.NodeState, string>> = {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // A card for each node that runs this MTA, has run it or stands by.
 import type { ComponentChildren } from 'preact';
-import { stale } from '../../live';
-import { shellCommand } from '../../text';
-import { Command, Facts, State, Text, Time, type Tone } from '../../ui';
-import { Drain, TONES } from './drain';
-import type { Peer } from './peers';
-import type { Start } from './starts';
+import { stale } from '../../live.ts';
+import { shellCommand } from '../../text.ts';
+import { Command, Facts, State, Text, Time, type Tone } from '../../ui/index.ts';
+import { Drain, TONES } from './drain.tsx';
+import type { Peer } from './peers.ts';
+import type { Start } from './starts.ts';
 
 export function Card(props: {
   node: string;

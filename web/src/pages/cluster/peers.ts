@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the consoles of other nodes and MTAs say.
-import { asApiError, call } from '../../api';
-import { banner, type Banner } from '../now/banner';
+import { asApiError, call } from '../../api.ts';
+import { banner, type Banner } from '../now/banner.ts';
 
 export interface Peer extends Banner {
   name: string;

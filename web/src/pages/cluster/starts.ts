@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The history of a cluster, from the events of its store.
-import { call } from '../../api';
+import { call } from '../../api.ts';
 
 const STARTED = 9298;
 const STOPPED = 9299;

@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an operator can do with one connector, or with several.
 import { useState } from 'preact/hooks';
-import { asApiError, call } from '../../api';
-import { now, timeText } from '../../clock';
-import { nameOf, plural } from '../../format';
-import { live } from '../../live';
-import { preferences } from '../../preferences';
-import { Button, Checkbox, Dialog, Menu, Notice, TextField, toast, type MenuItem } from '../../ui';
-import { OrderDialog } from '../queue/orders';
-import { queueFilter } from './links';
+import { asApiError, call } from '../../api.ts';
+import { now, timeText } from '../../clock.ts';
+import { nameOf, plural } from '../../format.ts';
+import { live } from '../../live.ts';
+import { preferences } from '../../preferences.ts';
+import {
+  Button,
+  Checkbox,
+  Dialog,
+  Menu,
+  Notice,
+  TextField,
+  toast,
+  type MenuItem,
+} from '../../ui/index.ts';
+import { OrderDialog } from '../queue/orders.tsx';
+import { queueFilter } from './links.ts';
 
 type Dns = readonly Api.Dn[];
 const MINUTE_MS = 60_000;

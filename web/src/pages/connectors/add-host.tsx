@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog that adds the address of a rejected partner to its connector.
-import { nameOf } from '../../format';
-import { shellCommand } from '../../text';
-import { Notice } from '../../ui';
-import { changeOf } from '../changes/change';
-import { Review } from '../changes/review';
+import { nameOf } from '../../format.ts';
+import { shellCommand } from '../../text.ts';
+import { Notice } from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { Review } from '../changes/review.tsx';
 
 interface AddHostProps {
   dn: Api.Dn;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The columns of the connector table on the Overview and Connectors pages.
-import { count, size } from '../../format';
-import { connectorHref } from '../../live';
-import { Age, Card, sortRows, State, Text, Time, type Column } from '../../ui';
-import { roundTop } from '../../ui/plot-scale';
-import { Lines } from '../../ui/sparkline';
-import { queueHref } from './links';
-import { HOUR_MS, useSeries } from './series';
+import { count, size } from '../../format.ts';
+import { connectorHref } from '../../live.ts';
+import { Age, Card, sortRows, State, Text, Time, type Column } from '../../ui/index.ts';
+import { roundTop } from '../../ui/plot-scale.ts';
+import { Lines } from '../../ui/sparkline.tsx';
+import { queueHref } from './links.ts';
+import { HOUR_MS, useSeries } from './series.ts';
 
 interface Props {
   connector: Api.Connector;

@@ -2,23 +2,23 @@
 // The page of one connector: its overview and status, followed by its property pages.
 import { useComputed } from '@preact/signals';
 import { useRef, useState } from 'preact/hooks';
-import { nameOf } from '../../format';
-import { connectorHref, live } from '../../live';
-import { navigate, param } from '../../router';
-import { Empty, PageHead, Skeleton, type MenuItem } from '../../ui';
-import { DeleteDialog } from '../directory/actions';
-import { duplicateHref } from '../directory/names';
-import { Properties } from '../directory/properties';
-import { RenameDialog } from '../directory/rename';
-import { Jobs } from '../queue/jobs';
-import { TRACE_RIGHTS } from '../traces/files';
-import { StartTraceDialog } from '../traces/start';
-import { ConnectorActions } from './actions';
-import { ConnectorState } from './columns';
-import { OwnSheet } from './partner';
-import { connectedSitesTab } from './sites';
-import { Situation, Status } from './status';
-import { TestConnection, TestDialog } from './test';
+import { nameOf } from '../../format.ts';
+import { connectorHref, live } from '../../live.ts';
+import { navigate, param } from '../../router.ts';
+import { Empty, PageHead, Skeleton, type MenuItem } from '../../ui/index.ts';
+import { DeleteDialog } from '../directory/actions.tsx';
+import { duplicateHref } from '../directory/names.ts';
+import { Properties } from '../directory/properties.tsx';
+import { RenameDialog } from '../directory/rename.tsx';
+import { Jobs } from '../queue/jobs.tsx';
+import { TRACE_RIGHTS } from '../traces/files.ts';
+import { StartTraceDialog } from '../traces/start.tsx';
+import { ConnectorActions } from './actions.tsx';
+import { ConnectorState } from './columns.tsx';
+import { OwnSheet } from './partner.tsx';
+import { connectedSitesTab } from './sites.tsx';
+import { Situation, Status } from './status.tsx';
+import { TestConnection, TestDialog } from './test.tsx';
 
 const UP = { href: '/connectors', label: 'Connectors' };
 

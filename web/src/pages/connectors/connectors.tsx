@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from 'preact/hooks';
-import { count } from '../../format';
-import { connectorHref, live } from '../../live';
-import type { PageProps } from '../../pages';
-import { navigate, param } from '../../router';
+import { count } from '../../format.ts';
+import { connectorHref, live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { navigate, param } from '../../router.ts';
 import {
   Button,
   Empty,
@@ -14,14 +14,14 @@ import {
   SelectionBar,
   Skeleton,
   useSelection,
-} from '../../ui';
-import { NewObject } from '../directory/new-object';
-import { Jobs } from '../queue/jobs';
-import { ConnectorActions } from './actions';
-import { ALL_COLUMNS, COLUMNS_WITH_HOME, connectorCard, isWorking, sorted } from './columns';
-import { Connector } from './connector';
-import { FromSheet, OwnSheet } from './partner';
-import { TestDialog } from './test';
+} from '../../ui/index.ts';
+import { NewObject } from '../directory/new-object.tsx';
+import { Jobs } from '../queue/jobs.tsx';
+import { ConnectorActions } from './actions.tsx';
+import { ALL_COLUMNS, COLUMNS_WITH_HOME, connectorCard, isWorking, sorted } from './columns.tsx';
+import { Connector } from './connector.tsx';
+import { FromSheet, OwnSheet } from './partner.tsx';
+import { TestDialog } from './test.tsx';
 
 function matches(connector: Api.Connector, filter: string): boolean {
   const text = [

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { encodePath, nameOf, withQuery } from '../../format';
-import { connectorHref, live } from '../../live';
-import { quoteValue } from '../../ui';
+import { encodePath, nameOf, withQuery } from '../../format.ts';
+import { connectorHref, live } from '../../live.ts';
+import { quoteValue } from '../../ui/index.ts';
 
 export const objectHref = (dn: Api.Dn): string =>
   dn in live.connectorsByDn.peek() ? connectorHref(dn) : `/directory${encodePath(dn)}`;

@@ -2,11 +2,11 @@
 // The two halves of connecting to a partner: the sheet that tells how to reach us, and a connector
 // that is made from the partner's sheet. x400d writes and reads the sheets.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { connectorHref } from '../../live';
-import { useApi } from '../../resource';
-import { navigate } from '../../router';
-import { shellCommand, visible } from '../../text';
+import { call } from '../../api.ts';
+import { connectorHref } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { navigate } from '../../router.ts';
+import { shellCommand, visible } from '../../text.ts';
 import {
   Button,
   Command,
@@ -18,11 +18,11 @@ import {
   Text,
   TextArea,
   TextField,
-} from '../../ui';
-import { changeOf } from '../changes/change';
-import { ChangeDialog } from '../changes/edit';
-import { FileButton, type ReadFile } from '../changes/file-button';
-import { whatIsWrongWithName } from '../directory/names';
+} from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { ChangeDialog } from '../changes/edit.tsx';
+import { FileButton, type ReadFile } from '../changes/file-button.tsx';
+import { whatIsWrongWithName } from '../directory/names.ts';
 import './partner.css';
 
 /** `connector`: for the partner behind it, with what is set for that one. */

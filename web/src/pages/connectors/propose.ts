@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Other pages propose a change by putting it into the connector's draft. No URL does that, so no
 // link from outside can.
-import { navigate } from '../../router';
-import { readObject } from '../changes/change';
-import { draftOf } from '../directory/draft';
-import { loadSchema } from '../directory/schema';
-import { ownValues, same, type Value } from '../directory/values';
-import { fieldHref } from './links';
+import { navigate } from '../../router.ts';
+import { readObject } from '../changes/change.ts';
+import { draftOf } from '../directory/draft.ts';
+import { loadSchema } from '../directory/schema.ts';
+import { ownValues, same, type Value } from '../directory/values.ts';
+import { fieldHref } from './links.ts';
 
 /** Appends to a list, beside what is typed already, and opens its field. */
 export async function proposeItem(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The time range for all charts on a page. The selection is stored in the URL.
-import { param, withParams } from '../../router';
-import { HOUR_MS } from './series';
+import { param, withParams } from '../../router.ts';
+import { HOUR_MS } from './series.ts';
 
 const HOURS = new Map([
   ['10min', 1 / 6],

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Why an association was not opened: who said no, and what to check at both ends.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { useLoad } from '../../resource';
-import { session } from '../../session';
-import { Facts, quoteValue, Text, Time } from '../../ui';
-import { sentence } from '../events/words';
+import { call } from '../../api.ts';
+import { useLoad } from '../../resource.ts';
+import { session } from '../../session.ts';
+import { Facts, quoteValue, Text, Time } from '../../ui/index.ts';
+import { sentence } from '../events/words.tsx';
 import './connectors.css';
 
 const SIDES = {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Traffic and queue lengths over time, and the period in which they are best seen.
-import { call } from '../../api';
-import { now } from '../../clock';
-import { live } from '../../live';
-import { useLoad, type Resource } from '../../resource';
-import { firstActivity } from '../../ui/plot-scale';
+import { call } from '../../api.ts';
+import { now } from '../../clock.ts';
+import { live } from '../../live.ts';
+import { useLoad, type Resource } from '../../resource.ts';
+import { firstActivity } from '../../ui/plot-scale.ts';
 
 export const HOUR_MS = 3_600_000;
 const LONGEST_FITTED_MS = 6 * HOUR_MS;

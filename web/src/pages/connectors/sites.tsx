@@ -2,18 +2,18 @@
 // The tab Connected Sites: what routes here. x400d is asked for the route of one address of each
 // site and address space, so that the rules of routing are not repeated here.
 import { useState } from 'preact/hooks';
-import { asApiError, call } from '../../api';
-import { count, nameOf, withQuery } from '../../format';
-import { live } from '../../live';
-import { useLoad } from '../../resource';
-import { Button, Empty, Loaded, Notice, State, Text } from '../../ui';
-import type { ExtraTab } from '../directory/form';
-import { sameDn } from '../directory/names';
-import { valueText, type Value } from '../directory/values';
-import { addressOf, partsOf, sampleOf } from '../directory/widgets/address';
-import { spacesHref } from '../route/answer';
-import { rowsOf } from '../route/table';
-import { objectHref } from './links';
+import { asApiError, call } from '../../api.ts';
+import { count, nameOf, withQuery } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useLoad } from '../../resource.ts';
+import { Button, Empty, Loaded, Notice, State, Text } from '../../ui/index.ts';
+import type { ExtraTab } from '../directory/form.tsx';
+import { sameDn } from '../directory/names.ts';
+import { valueText, type Value } from '../directory/values.ts';
+import { addressOf, partsOf, sampleOf } from '../directory/widgets/address.ts';
+import { spacesHref } from '../route/answer.tsx';
+import { rowsOf } from '../route/table.tsx';
+import { objectHref } from './links.ts';
 
 /** Each destination costs a request. */
 const PAGE = 50;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Status tab of a connector.
-import { count, nameOf, size, withQuery } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { duration } from '../../time';
+import { count, nameOf, size, withQuery } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { duration } from '../../time.ts';
 import {
   Age,
   Grid,
@@ -16,14 +16,14 @@ import {
   Text,
   Time,
   type Column,
-} from '../../ui';
-import { Plot } from '../../ui/plot';
-import { RecentEvents } from '../events/recent';
-import { eventFilter, fieldHref, queueHref } from './links';
-import { chosenRange, rangeMs, RangePicker, stepText } from './range';
-import { RefusalFacts } from './refusal';
-import { HOUR_MS, useFittedSpan, useSeries } from './series';
-import { TestConnection } from './test';
+} from '../../ui/index.ts';
+import { Plot } from '../../ui/plot.tsx';
+import { RecentEvents } from '../events/recent.tsx';
+import { eventFilter, fieldHref, queueHref } from './links.ts';
+import { chosenRange, rangeMs, RangePicker, stepText } from './range.tsx';
+import { RefusalFacts } from './refusal.tsx';
+import { HOUR_MS, useFittedSpan, useSeries } from './series.ts';
+import { TestConnection } from './test.tsx';
 
 interface Props {
   connector: Api.Connector;

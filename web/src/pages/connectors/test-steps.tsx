@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // How far a test has got, while it runs and afterwards.
-import { State, Text } from '../../ui';
+import { State, Text } from '../../ui/index.ts';
 
 const STAGES = {
   TCP: ['names', 'TCP'],

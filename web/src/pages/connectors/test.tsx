@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Test connection: opens an association, binds, releases it, and shows how far it got.
 import { useEffect, useState } from 'preact/hooks';
-import { asApiError, call, type ApiError } from '../../api';
-import { nameOf } from '../../format';
-import { live } from '../../live';
-import { Button, Dialog, ErrorNotice, Facts, Notice, State, Text, toast } from '../../ui';
-import { sameDn } from '../directory/names';
-import { downloadTestTrace, TRACE_RIGHTS } from '../traces/files';
-import { act } from './actions';
-import { fieldHref } from './links';
-import { RefusalFacts, usePeerEvent } from './refusal';
-import { doing, Stages, Steps, stepTime } from './test-steps';
+import { asApiError, call, type ApiError } from '../../api.ts';
+import { nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { Button, Dialog, ErrorNotice, Facts, Notice, State, Text, toast } from '../../ui/index.ts';
+import { sameDn } from '../directory/names.ts';
+import { downloadTestTrace, TRACE_RIGHTS } from '../traces/files.ts';
+import { act } from './actions.tsx';
+import { fieldHref } from './links.ts';
+import { RefusalFacts, usePeerEvent } from './refusal.tsx';
+import { doing, Stages, Steps, stepTime } from './test-steps.tsx';
 
 type Draft = Api.PingRequest['draft'];
 interface Outcome {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // What can be done with a node of the directory as a whole.
-import { nameOf } from '../../format';
-import { navigate } from '../../router';
-import { shellCommand } from '../../text';
-import { copy, type MenuItem } from '../../ui';
-import { changeOf, readObject } from '../changes/change';
-import { Review } from '../changes/review';
-import { isPerson, LeaveDialog, type RemovalProps } from '../people/leave';
-import { classRank, classWords, duplicateHref, fitsShape, newHref } from './names';
-import { canBeRenamed } from './rename';
-import type { Schema } from './schema';
-import { asYaml, ownValues } from './values';
+import { nameOf } from '../../format.ts';
+import { navigate } from '../../router.ts';
+import { shellCommand } from '../../text.ts';
+import { copy, type MenuItem } from '../../ui/index.ts';
+import { changeOf, readObject } from '../changes/change.ts';
+import { Review } from '../changes/review.tsx';
+import { isPerson, LeaveDialog, type RemovalProps } from '../people/leave.tsx';
+import { classRank, classWords, duplicateHref, fitsShape, newHref } from './names.ts';
+import { canBeRenamed } from './rename.tsx';
+import type { Schema } from './schema.ts';
+import { asYaml, ownValues } from './values.ts';
 
 /** undefined: a container. */
 export function classOf(dn: Api.Dn, classes: Schema): string | undefined {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the AFTN tables make of an address, there and back, with the rows that decide.
 import { useState } from 'preact/hooks';
-import { nameOf } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { Button, Loaded, State, Text, TextField } from '../../ui';
-import { objectHref } from './names';
+import { nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { Button, Loaded, State, Text, TextField } from '../../ui/index.ts';
+import { objectHref } from './names.ts';
 import './directory.css';
 
 function Step({ title, step }: { title: string; step: Api.AftnMapStep }) {

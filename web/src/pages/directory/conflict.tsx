@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Somebody else has changed the object since the draft began: then, theirs and yours.
 import type { ComponentChildren } from 'preact';
-import { nameOf, plural } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { Notice, Text, Time } from '../../ui';
-import { mergeLists, missingFrom } from './list-merge';
-import { HIDDEN, ownValues, same, textWithUnit, valueText, type Value } from './values';
+import { nameOf, plural } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { Notice, Text, Time } from '../../ui/index.ts';
+import { mergeLists, missingFrom } from './list-merge.ts';
+import { HIDDEN, ownValues, same, textWithUnit, valueText, type Value } from './values.ts';
 
 export type Side = 'theirs' | 'yours';
 

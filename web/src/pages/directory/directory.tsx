@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // The directory: the tree, and beside it an object's property pages, a container's table or a search.
 import { useRef, useState } from 'preact/hooks';
-import { nameOf } from '../../format';
-import { useKeys } from '../../keys';
-import { connectorHref, live } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
-import { navigate, param, setParams } from '../../router';
-import { Button, Empty, Loaded, Menu, PageHead, Text, type MenuItem } from '../../ui';
-import { connectedSitesTab } from '../connectors/sites';
-import { TestConnection } from '../connectors/test';
-import { classOf, DeleteDialog, newItems, nodeItems } from './actions';
-import { AftnMap } from './aftn-map';
-import type { ExtraTab } from './form';
-import { TryAddress } from './gateway';
-import { isWithin, newHref, objectHref, parentOf, sameDn } from './names';
-import { NewObject } from './new-object';
-import { Properties } from './properties';
-import { RenameDialog } from './rename';
-import { useSchema, type Schema } from './schema';
-import { ObjectTable } from './table';
-import { Tree } from './tree';
+import { nameOf } from '../../format.ts';
+import { useKeys } from '../../keys.ts';
+import { connectorHref, live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
+import { navigate, param, setParams } from '../../router.ts';
+import { Button, Empty, Loaded, Menu, PageHead, Text, type MenuItem } from '../../ui/index.ts';
+import { connectedSitesTab } from '../connectors/sites.tsx';
+import { TestConnection } from '../connectors/test.tsx';
+import { classOf, DeleteDialog, newItems, nodeItems } from './actions.tsx';
+import { AftnMap } from './aftn-map.tsx';
+import type { ExtraTab } from './form.tsx';
+import { TryAddress } from './gateway.tsx';
+import { isWithin, newHref, objectHref, parentOf, sameDn } from './names.ts';
+import { NewObject } from './new-object.tsx';
+import { Properties } from './properties.tsx';
+import { RenameDialog } from './rename.tsx';
+import { useSchema, type Schema } from './schema.ts';
+import { ObjectTable } from './table.tsx';
+import { Tree } from './tree.tsx';
 import './directory.css';
 
 const tryAtItsGateway = (dn: Api.Dn): [string, string] => [

@@ -2,9 +2,9 @@
 // What was typed and not applied yet. It outlives its form, an outage and an ended session, but
 // stays in memory because it may hold passwords.
 import { signal } from '@preact/signals';
-import type { ApiError } from '../../api';
-import { sameDn } from './names';
-import { ownValues, same, tidy, type Value } from './values';
+import type { ApiError } from '../../api.ts';
+import { sameDn } from './names.ts';
+import { ownValues, same, tidy, type Value } from './values.ts';
 
 interface Kept {
   /** The object as it was when the typing began. */

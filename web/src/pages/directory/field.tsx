@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // One attribute on a property page: its widget, its meaning, and where its value comes from.
 import type { ComponentType } from 'preact';
-import { Button, HelpLink, Text } from '../../ui';
-import type { Draft } from './draft';
-import { objectHref } from './names';
-import { TAKES_EFFECT, type Attribute } from './schema';
-import { ownValues, same, tidy, textWithUnit, type Value } from './values';
-import { ListWidget } from './widgets/lists';
-import { RecipientWidget } from './widgets/recipient';
-import { ScheduleWidget } from './widgets/schedule';
-import * as simple from './widgets/simple';
-import type { WidgetProps } from './widgets/widget';
+import { Button, HelpLink, Text } from '../../ui/index.ts';
+import type { Draft } from './draft.ts';
+import { objectHref } from './names.ts';
+import { TAKES_EFFECT, type Attribute } from './schema.ts';
+import { ownValues, same, tidy, textWithUnit, type Value } from './values.ts';
+import { ListWidget } from './widgets/lists.tsx';
+import { RecipientWidget } from './widgets/recipient.tsx';
+import { ScheduleWidget } from './widgets/schedule.tsx';
+import * as simple from './widgets/simple.tsx';
+import type { WidgetProps } from './widgets/widget.ts';
 
 function widgetOf(attribute: Attribute): ComponentType<WidgetProps> {
   if (attribute.format === 'password') return simple.PasswordWidget;

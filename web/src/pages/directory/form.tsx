@@ -2,12 +2,12 @@
 // Tabs and fields of an object, old or new.
 import { Fragment, type ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { fragment, navigate, url } from '../../router';
-import { whyNot } from '../../session';
-import { Tabs } from '../../ui';
-import { AttributeField, type Subject } from './field';
-import { ESSENTIALS, Overview } from './overview';
-import type { Attribute } from './schema';
+import { fragment, navigate, url } from '../../router.ts';
+import { whyNot } from '../../session.ts';
+import { Tabs } from '../../ui/index.ts';
+import { AttributeField, type Subject } from './field.tsx';
+import { ESSENTIALS, Overview } from './overview.tsx';
+import type { Attribute } from './schema.ts';
 import './form.css';
 
 const OVERVIEW = 'overview';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a gateway to Internet mail makes of an address.
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { shortAddress } from '../../address';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { param, setParams } from '../../router';
-import { Button, Loaded, State, Text, TextField } from '../../ui';
-import { objectHref } from './names';
+import { shortAddress } from '../../address.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { param, setParams } from '../../router.ts';
+import { Button, Loaded, State, Text, TextField } from '../../ui/index.ts';
+import { objectHref } from './names.ts';
 
 const ROLES = { recipient: 'As recipient', originator: 'As originator', heading: 'In a heading' };
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the address that x400d would make of the name of a new mailbox or list, while it is typed.
-import { call } from '../../api';
-import { useLoad, useSettled } from '../../resource';
-import { whyNot } from '../../session';
-import { Button, Text } from '../../ui';
+import { call } from '../../api.ts';
+import { useLoad, useSettled } from '../../resource.ts';
+import { whyNot } from '../../session.ts';
+import { Button, Text } from '../../ui/index.ts';
 
 /** Until a name is typed, this one shows what the addresses of the site look like. */
 const SAMPLE = 'Firstname Surname';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Distinguished names and their URLs.
-import { encodePath, withQuery } from '../../format';
+import { encodePath, withQuery } from '../../format.ts';
 
 export const objectHref = (dn: Api.Dn, tab?: string): string =>
   `/directory${encodePath(dn)}${tab ? `/${tab}` : ''}`;

@@ -2,19 +2,19 @@
 // The form for an object that does not exist yet, empty or as a copy of another.
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { call, type ApiError } from '../../api';
-import { nameOf } from '../../format';
-import { connectorHref, live } from '../../live';
-import { useLoad } from '../../resource';
-import { back, navigate, param, withParams } from '../../router';
-import { visible } from '../../text';
-import { Button, Copy, Empty, Loaded, PageHead, SelectField, TextField } from '../../ui';
-import { changeOf, readObject } from '../changes/change';
-import { Review } from '../changes/review';
-import { TestConnection } from '../connectors/test';
-import { draftOf, errorsOf, fieldErrors } from './draft';
-import { Form, showFirstError } from './form';
-import { getsAddressFromName, MadeAddress, useMadeAddress } from './made-address';
+import { call, type ApiError } from '../../api.ts';
+import { nameOf } from '../../format.ts';
+import { connectorHref, live } from '../../live.ts';
+import { useLoad } from '../../resource.ts';
+import { back, navigate, param, withParams } from '../../router.ts';
+import { visible } from '../../text.ts';
+import { Button, Copy, Empty, Loaded, PageHead, SelectField, TextField } from '../../ui/index.ts';
+import { changeOf, readObject } from '../changes/change.ts';
+import { Review } from '../changes/review.tsx';
+import { TestConnection } from '../connectors/test.tsx';
+import { draftOf, errorsOf, fieldErrors } from './draft.ts';
+import { Form, showFirstError } from './form.tsx';
+import { getsAddressFromName, MadeAddress, useMadeAddress } from './made-address.tsx';
 import {
   classWords,
   isWithin,
@@ -22,9 +22,9 @@ import {
   objectHref,
   ownerShape,
   whatIsWrongWithName,
-} from './names';
-import { attributesOf, useSchema, type Schema } from './schema';
-import { applyCommand, asYaml, ownValues } from './values';
+} from './names.ts';
+import { attributesOf, useSchema, type Schema } from './schema.ts';
+import { applyCommand, asYaml, ownValues } from './values.ts';
 
 /** What was typed as the name, by draft. */
 const names = signal<Record<string, string | undefined>>({});

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A connector's Overview tab: the essential settings, then those that differ from the defaults.
 import { useRef } from 'preact/hooks';
-import { AttributeField, differsFromDefault, type Subject } from './field';
-import type { Attribute } from './schema';
+import { AttributeField, differsFromDefault, type Subject } from './field.tsx';
+import type { Attribute } from './schema.ts';
 
 export const ESSENTIALS = [
   'remote-hosts',

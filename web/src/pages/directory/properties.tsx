@@ -2,18 +2,18 @@
 // The property pages of an object, for every page that shows one.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ApiError } from '../../api';
-import { nameOf, plural } from '../../format';
-import { whyNot } from '../../session';
-import { Button, Copy, Facts, Loaded, Notice, Section, Text } from '../../ui';
-import { useObject } from '../changes/change';
-import { ReviewEdit } from '../changes/edit';
-import { History } from '../changes/history';
-import { ChangedNotice } from './conflict';
-import { draftBase, draftOf, fieldErrors, type Draft } from './draft';
-import { Form, showFirstError, type TabbedProps } from './form';
-import { attributesOf, useSchema } from './schema';
-import { asYaml, ownValues, setCommand } from './values';
+import type { ApiError } from '../../api.ts';
+import { nameOf, plural } from '../../format.ts';
+import { whyNot } from '../../session.ts';
+import { Button, Copy, Facts, Loaded, Notice, Section, Text } from '../../ui/index.ts';
+import { useObject } from '../changes/change.ts';
+import { ReviewEdit } from '../changes/edit.tsx';
+import { History } from '../changes/history.tsx';
+import { ChangedNotice } from './conflict.tsx';
+import { draftBase, draftOf, fieldErrors, type Draft } from './draft.ts';
+import { Form, showFirstError, type TabbedProps } from './form.tsx';
+import { attributesOf, useSchema } from './schema.ts';
+import { asYaml, ownValues, setCommand } from './values.ts';
 
 interface PropertiesProps extends TabbedProps {
   dn: Api.Dn;

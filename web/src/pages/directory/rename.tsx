@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Asks for an object's new name, and shows what will follow it before it is renamed.
 import { useState } from 'preact/hooks';
-import { nameOf, plural } from '../../format';
-import { shellCommand } from '../../text';
-import { Checkbox, Notice, TextField } from '../../ui';
-import { changeOf, useObject } from '../changes/change';
-import { ChangeDialog } from '../changes/edit';
-import { moveDraft, unsavedCount } from './draft';
-import { whatIsWrongWithName } from './names';
+import { nameOf, plural } from '../../format.ts';
+import { shellCommand } from '../../text.ts';
+import { Checkbox, Notice, TextField } from '../../ui/index.ts';
+import { changeOf, useObject } from '../changes/change.ts';
+import { ChangeDialog } from '../changes/edit.tsx';
+import { moveDraft, unsavedCount } from './draft.ts';
+import { whatIsWrongWithName } from './names.ts';
 
 /** Their names are a part of other names, so x400d refuses to rename them. */
 const FIXED = ['organization', 'site', 'server', 'gateway'];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The classes and their property pages, as x400d describes them.
-import { call } from '../../api';
-import { recoveries } from '../../live';
-import { useApi, useLoad, type Resource } from '../../resource';
+import { call } from '../../api.ts';
+import { recoveries } from '../../live.ts';
+import { useApi, useLoad, type Resource } from '../../resource.ts';
 
 export type Schema = Record<string, Api.ClassSchema>;
 

@@ -2,13 +2,13 @@
 // Objects as a table, of which further pages are loaded as it is scrolled.
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import { shortAddress } from '../../address';
-import { call, type Answer } from '../../api';
-import { plural, type Query } from '../../format';
-import { live } from '../../live';
-import { useLoad } from '../../resource';
-import { Grid, Loaded, type Column } from '../../ui';
-import { objectHref } from './names';
+import { shortAddress } from '../../address.ts';
+import { call, type Answer } from '../../api.ts';
+import { plural, type Query } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useLoad } from '../../resource.ts';
+import { Grid, Loaded, type Column } from '../../ui/index.ts';
+import { objectHref } from './names.ts';
 
 const PAGE = 500;
 const COLUMNS: Column<Api.DirectoryNode>[] = [

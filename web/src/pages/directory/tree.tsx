@@ -2,13 +2,13 @@
 // The tree of DNs. Children are loaded when their node is opened; long lists belong to the table.
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
-import { count } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { navigate } from '../../router';
-import { MenuPopup, Text, type MenuItem } from '../../ui';
-import { draftBase } from './draft';
-import { isWithin, objectHref, sameDn } from './names';
+import { count } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { navigate } from '../../router.ts';
+import { MenuPopup, Text, type MenuItem } from '../../ui/index.ts';
+import { draftBase } from './draft.ts';
+import { isWithin, objectHref, sameDn } from './names.ts';
 
 const CHILDREN_SHOWN = 50;
 /** Nodes with so few siblings begin open. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Values of attributes: as typed, as sent, and as text for people, x400ctl and site files.
-import { withTypedAddresses } from '../../address';
-import { shellCommand } from '../../text';
+import { withTypedAddresses } from '../../address.ts';
+import { shellCommand } from '../../text.ts';
 
 export type Value = Api.AttributeValue | null;
 /** What the API shows for a password. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from 'preact/hooks';
-import { withAddresses } from '../../address';
-import { call } from '../../api';
-import { plural } from '../../format';
-import { Button, Dialog, SelectField, Text, TextField, toast } from '../../ui';
-import { notesChanged } from './notes-changed';
+import { withAddresses } from '../../address.ts';
+import { call } from '../../api.ts';
+import { plural } from '../../format.ts';
+import { Button, Dialog, SelectField, Text, TextField, toast } from '../../ui/index.ts';
+import { notesChanged } from './notes-changed.ts';
 
 /** What the operator saw when deciding: the last event of each group. */
 export interface Seen {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // What event numbers mean, whether or not they have occurred.
-import { useApi } from '../../resource';
-import { param } from '../../router';
-import { Empty, FilterBox, Grid, Loaded, PageHead, Section, type Column } from '../../ui';
-import { RecentEvents } from './recent';
-import { Severity, WhatToDo } from './words';
+import { useApi } from '../../resource.ts';
+import { param } from '../../router.ts';
+import { Empty, FilterBox, Grid, Loaded, PageHead, Section, type Column } from '../../ui/index.ts';
+import { RecentEvents } from './recent.tsx';
+import { Severity, WhatToDo } from './words.tsx';
 
 const OWN_NUMBERS = 20000;
 

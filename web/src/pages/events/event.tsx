@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // One event: what it says, what to do, and who looks after it.
-import { withAddresses } from '../../address';
-import { call } from '../../api';
-import { encodePath, nameOf, plural, withQuery } from '../../format';
-import { connectorHref, live } from '../../live';
-import { useApi } from '../../resource';
-import { url } from '../../router';
-import { session } from '../../session';
+import { withAddresses } from '../../address.ts';
+import { call } from '../../api.ts';
+import { encodePath, nameOf, plural, withQuery } from '../../format.ts';
+import { connectorHref, live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { url } from '../../router.ts';
+import { session } from '../../session.ts';
 import {
   Button,
   Copy,
@@ -18,11 +18,11 @@ import {
   Section,
   Text,
   Time,
-} from '../../ui';
-import { Acknowledge } from './acknowledge';
-import { notesChanged } from './notes-changed';
-import { RecentEvents } from './recent';
-import { isDn, isGrave, listHref, sentence, Severity, similar, TONES, WhatToDo } from './words';
+} from '../../ui/index.ts';
+import { Acknowledge } from './acknowledge.tsx';
+import { notesChanged } from './notes-changed.ts';
+import { RecentEvents } from './recent.tsx';
+import { isDn, isGrave, listHref, sentence, Severity, similar, TONES, WhatToDo } from './words.tsx';
 
 /** By event number: the field that names an object (or else the server), and its attributes to check. */
 const SETTINGS: Record<number, string> = {

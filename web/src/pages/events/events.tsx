@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef, useState } from 'preact/hooks';
-import { withAddresses } from '../../address';
-import { timeText } from '../../clock';
-import { count, nameOf, plural, withQuery } from '../../format';
-import { useKeys } from '../../keys';
-import { paused } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
-import { param, setParams, url, withParams } from '../../router';
-import { visible } from '../../text';
+import { withAddresses } from '../../address.ts';
+import { timeText } from '../../clock.ts';
+import { count, nameOf, plural, withQuery } from '../../format.ts';
+import { useKeys } from '../../keys.ts';
+import { paused } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
+import { param, setParams, url, withParams } from '../../router.ts';
+import { visible } from '../../text.ts';
 import {
   Button,
   Card,
@@ -27,16 +27,16 @@ import {
   useSelection,
   type Column,
   type Selection,
-} from '../../ui';
-import { AcknowledgeDialog, type Seen } from './acknowledge';
-import { Catalogue, CatalogueEntry } from './catalogue';
-import { EventDetail } from './event';
+} from '../../ui/index.ts';
+import { AcknowledgeDialog, type Seen } from './acknowledge.tsx';
+import { Catalogue, CatalogueEntry } from './catalogue.tsx';
+import { EventDetail } from './event.tsx';
 import './events.css';
-import { useEvents, type Rows } from './follow';
-import { notesChanged } from './notes-changed';
-import { ShiftReport } from './report';
-import { exportEvents, groupKey } from './search';
-import { sentence, Severity } from './words';
+import { useEvents, type Rows } from './follow.ts';
+import { notesChanged } from './notes-changed.ts';
+import { ShiftReport } from './report.tsx';
+import { exportEvents, groupKey } from './search.ts';
+import { sentence, Severity } from './words.tsx';
 
 type Row = Api.EventGroup;
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps events up to date. The MTA is asked only for what is new, unless acknowledgements change.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { call, type Answer } from '../../api';
-import type { Query } from '../../format';
-import { recoveries, useLiveEvents } from '../../live';
-import { useSearch } from '../../search';
-import { notesChanged } from './notes-changed';
-import { collect, joinGroups } from './search';
-import { isOpen } from './words';
+import { call, type Answer } from '../../api.ts';
+import type { Query } from '../../format.ts';
+import { recoveries, useLiveEvents } from '../../live.ts';
+import { useSearch } from '../../search.ts';
+import { notesChanged } from './notes-changed.ts';
+import { collect, joinGroups } from './search.ts';
+import { isOpen } from './words.tsx';
 
 const PAGE = 200;
 const GATHER_MS = 500;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Notifies event lists of changed acknowledgements. It is separate, so that Overview need not load the search.
 import { signal } from '@preact/signals';
-import { eventListeners } from '../../live';
+import { eventListeners } from '../../live.ts';
 
 const NOTE_EVENTS = ['ACKNOWLEDGED', 'ALERT_SILENCED', 'ALERT_TAKEN'];
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { Loaded, Text, Time } from '../../ui';
+import { Loaded, Text, Time } from '../../ui/index.ts';
 import './events.css';
-import { useEvents } from './follow';
-import { listHref, sentence, Severity } from './words';
+import { useEvents } from './follow.ts';
+import { listHref, sentence, Severity } from './words.tsx';
 
 /** The newest events that match, kept up to date. */
 export function RecentEvents({ filter, limit = 5 }: { filter: string; limit?: number }) {

@@ -1,17 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 // The shift report. It prints on one page, because its entries share LINES lines of fixed height.
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { withAddresses } from '../../address';
-import { SEVERITY_TONES } from '../../alert-rows';
-import { apiUrl, call } from '../../api';
-import { now } from '../../clock';
-import { count, localId, withQuery } from '../../format';
-import { live } from '../../live';
-import { useLoad } from '../../resource';
-import { param, setParams } from '../../router';
-import { iso } from '../../time';
-import { Button, Loaded, Notice, PageHead, Section, State, Text, TextField, Time } from '../../ui';
-import { listHref } from './words';
+import { withAddresses } from '../../address.ts';
+import { SEVERITY_TONES } from '../../alert-rows.ts';
+import { apiUrl, call } from '../../api.ts';
+import { now } from '../../clock.ts';
+import { count, localId, withQuery } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useLoad } from '../../resource.ts';
+import { param, setParams } from '../../router.ts';
+import { iso } from '../../time.ts';
+import {
+  Button,
+  Loaded,
+  Notice,
+  PageHead,
+  Section,
+  State,
+  Text,
+  TextField,
+  Time,
+} from '../../ui/index.ts';
+import { listHref } from './words.tsx';
 
 type Part = Api.ShiftPart;
 

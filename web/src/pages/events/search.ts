@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Searches of events and tracking, whose answers end where the MTA has looked long enough.
-import { call } from '../../api';
-import { count } from '../../format';
-import type { Results } from '../../search';
-import type { Cell } from '../../text';
-import { iso } from '../../time';
-import { downloadCsv, toast } from '../../ui';
+import { call } from '../../api.ts';
+import { count } from '../../format.ts';
+import type { Results } from '../../search.ts';
+import type { Cell } from '../../text.ts';
+import { iso } from '../../time.ts';
+import { downloadCsv, toast } from '../../ui/index.ts';
 
 export interface Found<T> extends Results {
   items: T[];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // How an event is worded and linked.
-import { withAddresses } from '../../address';
-import { localId, withQuery } from '../../format';
-import { quoteValue, State, Text, type Tone } from '../../ui';
+import { withAddresses } from '../../address.ts';
+import { localId, withQuery } from '../../format.ts';
+import { quoteValue, State, Text, type Tone } from '../../ui/index.ts';
 
 export const isGrave = ({ severity }: Api.EventKind) =>
   severity === 'warning' || severity === 'error';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The gateways: whether each runs, what has passed it, and what it has refused. The sentence about
 // its state and the advice come from the MTA.
-import { withAddresses } from '../../address';
-import { count, nameOf, withQuery } from '../../format';
-import { connectorHref, live } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
+import { withAddresses } from '../../address.ts';
+import { count, nameOf, withQuery } from '../../format.ts';
+import { connectorHref, live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
 import {
   Command,
   CopyAsCtl,
@@ -20,13 +20,13 @@ import {
   Text,
   Time,
   type Tone,
-} from '../../ui';
-import { eventFilter, queueHref } from '../connectors/links';
-import { AftnMap } from '../directory/aftn-map';
-import { TryAddress } from '../directory/gateway';
-import { objectHref } from '../directory/names';
-import { RecentEvents } from '../events/recent';
-import { listHref } from '../events/words';
+} from '../../ui/index.ts';
+import { eventFilter, queueHref } from '../connectors/links.ts';
+import { AftnMap } from '../directory/aftn-map.tsx';
+import { TryAddress } from '../directory/gateway.tsx';
+import { objectHref } from '../directory/names.ts';
+import { RecentEvents } from '../events/recent.tsx';
+import { listHref } from '../events/words.tsx';
 import './gateways.css';
 
 interface Props {

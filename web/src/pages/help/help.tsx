@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The guide and the manual pages, which have been turned into HTML at build time.
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { Finder, Found, PageProps } from '../../pages';
-import { useLoad } from '../../resource';
-import { fragment } from '../../router';
-import { Command, Empty, Loaded, PageHead } from '../../ui';
+import type { Finder, Found, PageProps } from '../../pages.ts';
+import { useLoad } from '../../resource.ts';
+import { fragment } from '../../router.ts';
+import { Command, Empty, Loaded, PageHead } from '../../ui/index.ts';
 import './help.css';
 
 /** Set by tools/build-page. */

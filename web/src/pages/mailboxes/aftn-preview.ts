@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Requests a preview of a draft from each AFTN gateway that would convert it.
-import { call } from '../../api';
-import { useApi, useLoad, useSettled } from '../../resource';
-import { loadPreview, type Preview } from '../aftn/preview';
-import { needsExtendedHeading, typedRecipients, type Draft } from './draft';
-import { loadMailbox } from './names';
+import { call } from '../../api.ts';
+import { useApi, useLoad, useSettled } from '../../resource.ts';
+import { loadPreview, type Preview } from '../aftn/preview.tsx';
+import { needsExtendedHeading, typedRecipients, type Draft } from './draft.ts';
+import { loadMailbox } from './names.ts';
 
 /** An unreachable gateway must not delay sending a message for longer than this. */
 const PREVIEW_TIMEOUT_MS = 2000;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The fields that an ATS message of air navigation has beyond those of any message.
-import { SelectField, TextField } from '../../ui';
-import { needsExtendedHeading, type Draft } from './draft';
+import { SelectField, TextField } from '../../ui/index.ts';
+import { needsExtendedHeading, type Draft } from './draft.ts';
 
 export const ATS_PRIORITIES = [
   ['SS', 'ATS: SS, distress'],

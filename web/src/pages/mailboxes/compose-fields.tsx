@@ -2,15 +2,23 @@
 // The fields of the form for a message.
 import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
-import { shortAddress } from '../../address';
-import type { Refusal } from '../../api';
-import { size } from '../../format';
-import { useApi } from '../../resource';
-import { visible } from '../../text';
-import { Button, Checkbox, Field, quoteValue, SelectField, Text, TextField } from '../../ui';
-import { REPORT_REQUESTS } from '../message/recipients';
-import { ATS_PRIORITIES, AtsFields } from './ats-fields';
-import { isAts, withPriority, type Draft } from './draft';
+import { shortAddress } from '../../address.ts';
+import type { Refusal } from '../../api.ts';
+import { size } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { visible } from '../../text.ts';
+import {
+  Button,
+  Checkbox,
+  Field,
+  quoteValue,
+  SelectField,
+  Text,
+  TextField,
+} from '../../ui/index.ts';
+import { REPORT_REQUESTS } from '../message/recipients.tsx';
+import { ATS_PRIORITIES, AtsFields } from './ats-fields.tsx';
+import { isAts, withPriority, type Draft } from './draft.ts';
 
 /** Those that can show a refusal. */
 export const FIELDS = [

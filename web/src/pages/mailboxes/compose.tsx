@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // The form for a message, and the way of what it has sent.
 import { useState } from 'preact/hooks';
-import { asApiError, type ApiError } from '../../api';
-import { plural } from '../../format';
-import { param, setParams } from '../../router';
-import { may } from '../../session';
-import { Button, Dialog, ErrorNotice, Notice, Section, toast } from '../../ui';
-import { Previews } from '../aftn/preview';
-import { trackLink } from '../message/envelope';
-import { Label } from '../message/label';
-import { TimeLine } from '../track/timeline';
-import { useAftnPreview } from './aftn-preview';
-import { ComposeFields, FIELDS } from './compose-fields';
-import { composing, mailboxChanges, submit, typedRecipients, type Draft } from './draft';
-import { Receipts } from './receipts';
+import { asApiError, type ApiError } from '../../api.ts';
+import { plural } from '../../format.ts';
+import { param, setParams } from '../../router.ts';
+import { may } from '../../session.ts';
+import { Button, Dialog, ErrorNotice, Notice, Section, toast } from '../../ui/index.ts';
+import { Previews } from '../aftn/preview.tsx';
+import { trackLink } from '../message/envelope.tsx';
+import { Label } from '../message/label.tsx';
+import { TimeLine } from '../track/timeline.tsx';
+import { useAftnPreview } from './aftn-preview.ts';
+import { ComposeFields, FIELDS } from './compose-fields.tsx';
+import { composing, mailboxChanges, submit, typedRecipients, type Draft } from './draft.ts';
+import { Receipts } from './receipts.tsx';
 
 /** By how they began. Closing the form, perhaps by a slip of the finger, loses nothing. */
 const unsent = new Map<string, Draft>();

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Deletes the entries that match a filter from all mailboxes.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { useLoad } from '../../resource';
-import { Button, Dialog, Hints, TextField } from '../../ui';
-import { allRows } from '../bulk/plan';
-import { CHANGE, ChangeEntries, loadEntries } from './entry-actions';
+import { call } from '../../api.ts';
+import { useLoad } from '../../resource.ts';
+import { Button, Dialog, Hints, TextField } from '../../ui/index.ts';
+import { allRows } from '../bulk/plan.ts';
+import { CHANGE, ChangeEntries, loadEntries } from './entry-actions.tsx';
 
 async function find(filter: string, signal: AbortSignal) {
   let hints: string[] | undefined;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is typed into the form, how it starts, and how it is sent.
 import { signal } from '@preact/signals';
-import { typedAddress } from '../../address';
-import { ApiError, call } from '../../api';
-import { now } from '../../clock';
-import { size } from '../../format';
-import { visible } from '../../text';
-import { loadMailbox } from './names';
+import { typedAddress } from '../../address.ts';
+import { ApiError, call } from '../../api.ts';
+import { now } from '../../clock.ts';
+import { size } from '../../format.ts';
+import { visible } from '../../text.ts';
+import { loadMailbox } from './names.ts';
 
 /** x400-admin takes 16 MiB, the text included. */
 const FILES_MAX = 15 * 1024 * 1024;

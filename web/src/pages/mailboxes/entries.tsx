@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The entries of a mailbox.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { count, encodePath, size, withQuery, type Query } from '../../format';
-import { useApi, useLoad } from '../../resource';
-import { param, setParams } from '../../router';
+import { call } from '../../api.ts';
+import { count, encodePath, size, withQuery, type Query } from '../../format.ts';
+import { useApi, useLoad } from '../../resource.ts';
+import { param, setParams } from '../../router.ts';
 import {
   Button,
   Empty,
@@ -16,16 +16,16 @@ import {
   Text,
   Time,
   type Column,
-} from '../../ui';
-import { BulkBar, type SelectedProps } from '../bulk/bar';
-import { useRowSelection } from '../bulk/rows';
-import { Correspondent } from '../correspondent';
-import { whyNotDelivered } from '../message/envelope';
-import { RowLabel } from '../message/label';
-import { mailboxChanges, writeTest } from './draft';
-import { CHANGE, ChangeEntries, loadEntries } from './entry-actions';
-import { mailboxHref } from './names';
-import { usePaging } from './paging';
+} from '../../ui/index.ts';
+import { BulkBar, type SelectedProps } from '../bulk/bar.tsx';
+import { useRowSelection } from '../bulk/rows.ts';
+import { Correspondent } from '../correspondent.tsx';
+import { whyNotDelivered } from '../message/envelope.tsx';
+import { RowLabel } from '../message/label.tsx';
+import { mailboxChanges, writeTest } from './draft.ts';
+import { CHANGE, ChangeEntries, loadEntries } from './entry-actions.tsx';
+import { mailboxHref } from './names.ts';
+import { usePaging } from './paging.tsx';
 
 type Row = Api.EntrySummary & { mailbox: Api.Dn };
 type Subjects = Record<Api.Id, string | null>;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Marking and deleting entries.
 import type { ComponentChildren } from 'preact';
-import { personOf } from '../../address';
-import { call } from '../../api';
-import { nameOf, type Query } from '../../format';
-import type { SelectedProps } from '../bulk/bar';
-import { BulkDialog } from '../bulk/dialog';
-import { mailboxChanges } from './draft';
+import { personOf } from '../../address.ts';
+import { call } from '../../api.ts';
+import { nameOf, type Query } from '../../format.ts';
+import type { SelectedProps } from '../bulk/bar.tsx';
+import { BulkDialog } from '../bulk/dialog.tsx';
+import { mailboxChanges } from './draft.ts';
 
 export const CHANGE = ['contents', 'operate'] as const;
 

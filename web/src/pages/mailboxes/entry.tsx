@@ -2,12 +2,12 @@
 // /mailboxes/NAME/ENTRY: a delivered message or report. Whoever looks at it here is seldom its
 // recipient, so looking changes nothing: a mark could send a receipt in the recipient's name.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { withQuery } from '../../format';
-import { useApi } from '../../resource';
-import { navigate, param, withParams } from '../../router';
-import { Button, Facts, Loaded, Tabs, Time } from '../../ui';
-import { Resend } from '../archive/resend';
+import { call } from '../../api.ts';
+import { withQuery } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { navigate, param, withParams } from '../../router.ts';
+import { Button, Facts, Loaded, Tabs, Time } from '../../ui/index.ts';
+import { Resend } from '../archive/resend.tsx';
 import {
   EnvelopeFacts,
   listFacts,
@@ -16,15 +16,15 @@ import {
   Results,
   Trace,
   trackLink,
-} from '../message/envelope';
+} from '../message/envelope.tsx';
 import '../message/message.css';
-import { Label, Signature } from '../message/label';
-import { Octets, syntaxOf } from '../message/octets';
-import { Download, Reading, useReading } from '../message/reading';
-import { mailboxChanges, writeForward, writeReply } from './draft';
-import { CHANGE, ChangeEntries } from './entry-actions';
-import { mailboxHref } from './names';
-import { Receipt } from './receipt';
+import { Label, Signature } from '../message/label.tsx';
+import { Octets, syntaxOf } from '../message/octets.tsx';
+import { Download, Reading, useReading } from '../message/reading.tsx';
+import { mailboxChanges, writeForward, writeReply } from './draft.ts';
+import { CHANGE, ChangeEntries } from './entry-actions.tsx';
+import { mailboxHref } from './names.ts';
+import { Receipt } from './receipt.tsx';
 
 interface Place {
   /** As in the URL. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog that erases a former user's data. It first previews what is erased and what is kept.
 import { useState } from 'preact/hooks';
-import { asApiError, call } from '../../api';
-import { timeText } from '../../clock';
-import { count, nameOf, plural, type Query } from '../../format';
-import { Button, Dialog, Notice, SelectField, TextField, toast } from '../../ui';
-import { mailboxChanges } from './draft';
+import { asApiError, call } from '../../api.ts';
+import { timeText } from '../../clock.ts';
+import { count, nameOf, plural, type Query } from '../../format.ts';
+import { Button, Dialog, Notice, SelectField, TextField, toast } from '../../ui/index.ts';
+import { mailboxChanges } from './draft.ts';
 
 const figures = ({ entries, archived, tracked }: Api.Erasure) =>
   `${plural(entries, 'entry', 'entries')} in the mailbox, ${count(archived)} in the archive, and the user’s name in ${plural(tracked, 'tracking record')}`;

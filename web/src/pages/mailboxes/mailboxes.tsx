@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // /mailboxes, /mailboxes/NAME and /mailboxes/NAME/ENTRY.
 import { useEffect, useState } from 'preact/hooks';
-import { shortAddress } from '../../address';
-import { call } from '../../api';
-import { count, encodePath, nameOf, plural, size } from '../../format';
-import { live } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi, useLoad } from '../../resource';
-import { param, setParams } from '../../router';
-import { whyNot } from '../../session';
+import { shortAddress } from '../../address.ts';
+import { call } from '../../api.ts';
+import { count, encodePath, nameOf, plural, size } from '../../format.ts';
+import { live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi, useLoad } from '../../resource.ts';
+import { param, setParams } from '../../router.ts';
+import { whyNot } from '../../session.ts';
 import {
   Button,
   Empty,
@@ -20,18 +20,18 @@ import {
   State,
   Text,
   type Column,
-} from '../../ui';
-import { Compose, Sent } from './compose';
-import { DeleteEverywhere } from './delete-everywhere';
-import { mailboxChanges, writeNew, writeTest } from './draft';
-import { Entries } from './entries';
-import { Entry } from './entry';
-import { Erase } from './erase';
+} from '../../ui/index.ts';
+import { Compose, Sent } from './compose.tsx';
+import { DeleteEverywhere } from './delete-everywhere.tsx';
+import { mailboxChanges, writeNew, writeTest } from './draft.ts';
+import { Entries } from './entries.tsx';
+import { Entry } from './entry.tsx';
+import { Erase } from './erase.tsx';
 import './mailboxes.css';
-import { findMailboxes, loadMailbox, mailboxHref } from './names';
-import { NewMailboxDialog } from './new-mailbox';
-import { usePaging } from './paging';
-import { Orphans } from './orphans';
+import { findMailboxes, loadMailbox, mailboxHref } from './names.ts';
+import { NewMailboxDialog } from './new-mailbox.tsx';
+import { usePaging } from './paging.tsx';
+import { Orphans } from './orphans.tsx';
 
 const NEARLY_FULL_PERCENT = 90; // as for the notice "quota"
 const COLUMNS: Column<Api.Mailbox>[] = [

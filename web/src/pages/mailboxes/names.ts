@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Mailboxes by their short names.
-import { ApiError, call } from '../../api';
-import { encodeSegment } from '../../format';
+import { ApiError, call } from '../../api.ts';
+import { encodeSegment } from '../../format.ts';
 
 export const mailboxHref = (name: string): string => `/mailboxes/${encodeSegment(name)}`;
 

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Creates a mailbox from its name alone, as "x400ctl add mailbox" does.
 import { useState } from 'preact/hooks';
-import { nameOf } from '../../format';
-import { live } from '../../live';
-import { shellCommand, visible } from '../../text';
-import { SelectField, TextField } from '../../ui';
-import { changeOf } from '../changes/change';
-import { ChangeDialog } from '../changes/edit';
-import { MadeAddress, useMadeAddress } from '../directory/made-address';
-import { isWithin, newHref, whatIsWrongWithName } from '../directory/names';
-import { useSites } from '../directory/schema';
+import { nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { shellCommand, visible } from '../../text.ts';
+import { SelectField, TextField } from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { ChangeDialog } from '../changes/edit.tsx';
+import { MadeAddress, useMadeAddress } from '../directory/made-address.tsx';
+import { isWithin, newHref, whatIsWrongWithName } from '../directory/names.ts';
+import { useSites } from '../directory/schema.ts';
 
 export function NewMailboxDialog({ onClose }: { onClose: () => void }) {
   const [typed, setTyped] = useState('');

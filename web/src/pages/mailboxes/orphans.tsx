@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The remaining mail of removed mailboxes. It can be moved to another mailbox, deleted or erased.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { count, nameOf, plural } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { Button, Dialog, ErrorNotice, Grid, Section, toast, type Column } from '../../ui';
-import { RecipientField } from '../directory/widgets/recipient';
-import { Confirm } from '../bulk/confirm';
-import { summarize } from '../bulk/plan';
-import { mailboxChanges } from './draft';
-import { DELETE, planEntries } from './entry-actions';
-import { EraseDialog } from './erase';
-import { loadMailbox } from './names';
+import { call } from '../../api.ts';
+import { count, nameOf, plural } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { Button, Dialog, ErrorNotice, Grid, Section, toast, type Column } from '../../ui/index.ts';
+import { RecipientField } from '../directory/widgets/recipient.tsx';
+import { Confirm } from '../bulk/confirm.tsx';
+import { summarize } from '../bulk/plan.ts';
+import { mailboxChanges } from './draft.ts';
+import { DELETE, planEntries } from './entry-actions.tsx';
+import { EraseDialog } from './erase.tsx';
+import { loadMailbox } from './names.ts';
 
 const ALL_RIGHTS = ['configure', 'contents'] as const;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists that are shown a hundred rows at a time.
 import { useState } from 'preact/hooks';
-import { count, type Query } from '../../format';
-import { useLoad } from '../../resource';
-import { useSearch, type Results } from '../../search';
-import { Button } from '../../ui';
+import { count, type Query } from '../../format.ts';
+import { useLoad } from '../../resource.ts';
+import { useSearch, type Results } from '../../search.ts';
+import { Button } from '../../ui/index.ts';
 
 const ROWS = 100;
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The receipt that a message requests, or has got.
-import { call } from '../../api';
-import { Button, Time } from '../../ui';
-import { CHANGE } from './entry-actions';
+import { call } from '../../api.ts';
+import { Button, Time } from '../../ui/index.ts';
+import { CHANGE } from './entry-actions.tsx';
 
 export function Receipt(props: {
   dn: Api.Dn;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The receipts that come back for a message that has just been sent.
-import { personOf } from '../../address';
-import { call } from '../../api';
-import { useLoad } from '../../resource';
-import { quoteValue, State, Text, Time } from '../../ui';
-import { loadMailbox, mailboxHref } from './names';
+import { personOf } from '../../address.ts';
+import { call } from '../../api.ts';
+import { useLoad } from '../../resource.ts';
+import { quoteValue, State, Text, Time } from '../../ui/index.ts';
+import { loadMailbox, mailboxHref } from './names.ts';
 
 const SHOWN_MOST = 20;
 

@@ -1,8 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an envelope or a report says, for items of the queue and entries of mailboxes alike.
-import { shortAddress } from '../../address';
-import { nameOf, size, withQuery } from '../../format';
-import { Copy, Empty, Facts, Grid, Notice, Section, Text, Time, type Column } from '../../ui';
+import { shortAddress } from '../../address.ts';
+import { nameOf, size, withQuery } from '../../format.ts';
+import {
+  Copy,
+  Empty,
+  Facts,
+  Grid,
+  Notice,
+  Section,
+  Text,
+  Time,
+  type Column,
+} from '../../ui/index.ts';
 
 export const hasContent = (envelope: Api.Envelope): boolean =>
   envelope.kind !== 'probe' && Boolean(envelope['content-length']);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Octets as offset, hexadecimal and text. Only the block in sight is fetched.
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { send } from '../../api';
-import { count, encodePath } from '../../format';
-import { useLoad } from '../../resource';
-import { Button, Loaded } from '../../ui';
-import { covers, type Node } from './nodes';
+import { send } from '../../api.ts';
+import { count, encodePath } from '../../format.ts';
+import { useLoad } from '../../resource.ts';
+import { Button, Loaded } from '../../ui/index.ts';
+import { covers, type Node } from './nodes.ts';
 
 const PAGE = 1024;
 /** Many pages, because each request is an event in the audit. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Displays security labels and signatures, above a message and in message lists.
-import { Text } from '../../ui';
+import { Text } from '../../ui/index.ts';
 
 interface Props {
   of: { 'security-label'?: string };

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // /queue/ID: one item of the queue.
-import { shortAddress } from '../../address';
-import { count, withQuery } from '../../format';
-import { useApi } from '../../resource';
-import { param, setParams, withParams } from '../../router';
-import { Button, Empty, Loaded, PageHead, Section, Tabs } from '../../ui';
-import { queueChanges } from '../queue/jobs';
-import { OrderButtons } from '../queue/orders';
-import { useSubject } from '../track/subject';
-import { TimeLine } from '../track/timeline';
-import { EnvelopeFacts, hasContent, Trace } from './envelope';
+import { shortAddress } from '../../address.ts';
+import { count, withQuery } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { param, setParams, withParams } from '../../router.ts';
+import { Button, Empty, Loaded, PageHead, Section, Tabs } from '../../ui/index.ts';
+import { queueChanges } from '../queue/jobs.tsx';
+import { OrderButtons } from '../queue/orders.tsx';
+import { useSubject } from '../track/subject.ts';
+import { TimeLine } from '../track/timeline.tsx';
+import { EnvelopeFacts, hasContent, Trace } from './envelope.tsx';
 import './message.css';
-import { Label, Signature } from './label';
-import { Octets, syntaxOf } from './octets';
-import { Download, Reading, useReading } from './reading';
-import { Recipients } from './recipients';
-import { Summary } from './summary';
+import { Label, Signature } from './label.tsx';
+import { Octets, syntaxOf } from './octets.tsx';
+import { Download, Reading, useReading } from './reading.tsx';
+import { Recipients } from './recipients.tsx';
+import { Summary } from './summary.tsx';
 
 interface Shown {
   item: Api.QueueEntry;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The values of a content or envelope as an ARIA tree, in which the selection follows the focus.
 import { useId, useLayoutEffect, useState } from 'preact/hooks';
-import { State, Text } from '../../ui';
-import { ancestors, openAtFirst, type Node } from './nodes';
+import { State, Text } from '../../ui/index.ts';
+import { ancestors, openAtFirst, type Node } from './nodes.ts';
 
 interface Props {
   nodes: readonly Node[];

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // A tree of values beside their octets; choosing in one marks the other.
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { plural, size } from '../../format';
-import { useApi } from '../../resource';
-import { Empty, Loaded, Notice, Text } from '../../ui';
-import { Hex } from './hex';
-import { NodeTree } from './node-tree';
-import { ancestors, linkNodes, nodeAt, type Node } from './nodes';
+import { plural, size } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { Empty, Loaded, Notice, Text } from '../../ui/index.ts';
+import { Hex } from './hex.tsx';
+import { NodeTree } from './node-tree.tsx';
+import { ancestors, linkNodes, nodeAt, type Node } from './nodes.ts';
 
 /** From this width on, 16 octets a line leave room for the tree. */
 const WIDE = 1100;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // A content as people read it.
-import { shortAddress, withAddresses } from '../../address';
-import { apiUrl, call } from '../../api';
-import { encodePath, size } from '../../format';
-import { useLoad } from '../../resource';
-import { may } from '../../session';
-import { Button, Empty, Facts, Notice, State, Text, Time } from '../../ui';
-import { Label } from './label';
+import { shortAddress, withAddresses } from '../../address.ts';
+import { apiUrl, call } from '../../api.ts';
+import { encodePath, size } from '../../format.ts';
+import { useLoad } from '../../resource.ts';
+import { may } from '../../session.ts';
+import { Button, Empty, Facts, Notice, State, Text, Time } from '../../ui/index.ts';
+import { Label } from './label.tsx';
 
 /** Mailbox entries are read through the mail API, and queued or archived mail through /decode. */
 function mailboxEntry(source: string) {

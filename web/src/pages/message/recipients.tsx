@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The recipients of a queued item, each with its way.
-import { shortAddress } from '../../address';
-import { nameOf, withQuery } from '../../format';
-import { connectorHref } from '../../live';
-import { useApi } from '../../resource';
-import { Empty, Grid, State, Text, type Column } from '../../ui';
-import { Results } from './envelope';
+import { shortAddress } from '../../address.ts';
+import { nameOf, withQuery } from '../../format.ts';
+import { connectorHref } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { Empty, Grid, State, Text, type Column } from '../../ui/index.ts';
+import { Results } from './envelope.tsx';
 
 export const REPORT_REQUESTS: Record<Api.ReportRequest, string> = {
   delivery: 'always',

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Why an item is in the queue, and what will happen to it.
-import { withAddresses } from '../../address';
-import { nameOf } from '../../format';
-import { live } from '../../live';
-import { Notice, Text, Time, type Tone } from '../../ui';
-import { Retry } from '../queue/retry';
-import { connectorLink } from './recipients';
+import { withAddresses } from '../../address.ts';
+import { nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { Notice, Text, Time, type Tone } from '../../ui/index.ts';
+import { Retry } from '../queue/retry.tsx';
+import { connectorLink } from './recipients.tsx';
 
 function Situation({ item }: { item: Api.QueueEntry }) {
   const { connector, state, 'waits-for': waits } = item;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The button that acknowledges an alert together with its events, and its dialog.
 import { useState } from 'preact/hooks';
-import { withAddresses } from '../../address';
-import { isNotice, type Alert } from '../../alert-rows';
-import { call } from '../../api';
-import { Button, Checkbox, Dialog, Menu, Text, TextField } from '../../ui';
-import { AcknowledgeDialog, type Seen } from '../events/acknowledge';
-import type { ShowDialog } from './offers';
+import { withAddresses } from '../../address.ts';
+import { isNotice, type Alert } from '../../alert-rows.ts';
+import { call } from '../../api.ts';
+import { Button, Checkbox, Dialog, Menu, Text, TextField } from '../../ui/index.ts';
+import { AcknowledgeDialog, type Seen } from '../events/acknowledge.tsx';
+import type { ShowDialog } from './offers.tsx';
 
 const offerOf = (entry: Api.Attention, action: Api.Offer['action']) =>
   entry.offers.find((offer) => offer.action === action);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // One fault in a table of alerts: what is wrong, how to fix it, and the events that it has caused.
-import { withAddresses } from '../../address';
-import { isCleared, severityOf, toneOf, type Alert } from '../../alert-rows';
-import { count, withQuery } from '../../format';
-import { Age, State, Text, Time } from '../../ui';
-import { objectHref } from '../connectors/links';
-import { AcknowledgeAlert } from './acknowledge';
-import { Offers, type ShowDialog } from './offers';
+import { withAddresses } from '../../address.ts';
+import { isCleared, severityOf, toneOf, type Alert } from '../../alert-rows.ts';
+import { count, withQuery } from '../../format.ts';
+import { Age, State, Text, Time } from '../../ui/index.ts';
+import { objectHref } from '../connectors/links.ts';
+import { AcknowledgeAlert } from './acknowledge.tsx';
+import { Offers, type ShowDialog } from './offers.tsx';
 
 /** Capitalizes the first word, unless it is a program name such as "x400-admin". */
 const asSentence = (text: string) =>

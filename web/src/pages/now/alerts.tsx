@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // A table of alerts, with one row for each fault.
 import { useRef, useState } from 'preact/hooks';
-import { severityOf, type Alert } from '../../alert-rows';
-import { now } from '../../clock';
-import { paused } from '../../live';
-import { Button, Section } from '../../ui';
-import { keepOrder, type Line } from '../../ui/grid-order';
-import { AlertRow } from './alert-row';
-import type { ShowDialog } from './offers';
+import { severityOf, type Alert } from '../../alert-rows.ts';
+import { now } from '../../clock.ts';
+import { paused } from '../../live.ts';
+import { Button, Section } from '../../ui/index.ts';
+import { keepOrder, type Line } from '../../ui/grid-order.ts';
+import { AlertRow } from './alert-row.tsx';
+import type { ShowDialog } from './offers.tsx';
 
 /** If the mouse has not moved for this long, assume that the user is not about to click. */
 const RESTING_MS = 5000;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The text of the Overview banner: x400d's health status, or the reason why it is unavailable.
-import { live, type LiveState } from '../../live';
-import type { Tone } from '../../ui/state';
-import { badness } from '../connectors/columns';
+import { live, type LiveState } from '../../live.ts';
+import type { Tone } from '../../ui/state.tsx';
+import { badness } from '../connectors/columns.tsx';
 
 export interface Banner {
   tone: Tone;

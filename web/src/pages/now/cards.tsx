@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Overview cards that chart traffic and free disk space over the selected time range.
-import { count, size, withQuery } from '../../format';
-import { live } from '../../live';
-import { iso } from '../../time';
-import { Section } from '../../ui';
-import { Sparkline } from '../../ui/sparkline';
-import { withoutGaps, type Values } from '../../ui/plot-scale';
-import { fieldHref } from '../connectors/links';
-import { chosenRange, rangeMs, RangePicker, rangeText, stepText } from '../connectors/range';
-import { useSeries } from '../connectors/series';
+import { count, size, withQuery } from '../../format.ts';
+import { live } from '../../live.ts';
+import { iso } from '../../time.ts';
+import { Section } from '../../ui/index.ts';
+import { Sparkline } from '../../ui/sparkline.tsx';
+import { withoutGaps, type Values } from '../../ui/plot-scale.ts';
+import { fieldHref } from '../connectors/links.ts';
+import { chosenRange, rangeMs, RangePicker, rangeText, stepText } from '../connectors/range.tsx';
+import { useSeries } from '../connectors/series.ts';
 
 const MIB = 1024 * 1024;
 const DEFAULT_RANGE = '10min';

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Leads through what a new MTA needs: a name, a stack, a mailbox, a first message and a partner.
 import { useState } from 'preact/hooks';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { navigate } from '../../router';
-import { Button, Section, State, Text } from '../../ui';
-import { fieldHref } from '../connectors/links';
-import { FromSheet, OwnSheet } from '../connectors/partner';
-import { newHref } from '../directory/names';
-import { writeTest } from '../mailboxes/draft';
-import { NewMailboxDialog } from '../mailboxes/new-mailbox';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { navigate } from '../../router.ts';
+import { Button, Section, State, Text } from '../../ui/index.ts';
+import { fieldHref } from '../connectors/links.ts';
+import { FromSheet, OwnSheet } from '../connectors/partner.tsx';
+import { newHref } from '../directory/names.ts';
+import { writeTest } from '../mailboxes/draft.ts';
+import { NewMailboxDialog } from '../mailboxes/new-mailbox.tsx';
 
 interface Step {
   title: string;

@@ -2,20 +2,20 @@
 // The start page: the health status, alerts, activity and connectors.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { clearedAlertsIn } from '../../alert-rows';
-import { activeAlerts, notices } from '../../alerts';
-import { count } from '../../format';
-import { connectorHref, live, liveState, silentSince } from '../../live';
-import { useLoad } from '../../resource';
-import { param } from '../../router';
-import { Grid, Loaded, Section, Shape, Text } from '../../ui';
-import { badness, COLUMNS, connectorCard, sorted } from '../connectors/columns';
-import { Jobs } from '../queue/jobs';
-import { Alerts } from './alerts';
-import { banner } from './banner';
-import { Cards } from './cards';
+import { clearedAlertsIn } from '../../alert-rows.ts';
+import { activeAlerts, notices } from '../../alerts.ts';
+import { count } from '../../format.ts';
+import { connectorHref, live, liveState, silentSince } from '../../live.ts';
+import { useLoad } from '../../resource.ts';
+import { param } from '../../router.ts';
+import { Grid, Loaded, Section, Shape, Text } from '../../ui/index.ts';
+import { badness, COLUMNS, connectorCard, sorted } from '../connectors/columns.tsx';
+import { Jobs } from '../queue/jobs.tsx';
+import { Alerts } from './alerts.tsx';
+import { banner } from './banner.ts';
+import { Cards } from './cards.tsx';
 import './now.css';
-import { SoundButton } from './sound';
+import { SoundButton } from './sound.tsx';
 
 const FOLD_AT = 20;
 
@@ -63,7 +63,7 @@ function Connectors() {
 
 /** They bring their forms along, so they are fetched only by an MTA that still needs them. */
 function FirstSteps({ status }: { status: Api.Status }) {
-  const steps = useLoad('first steps', () => import('./first-steps'));
+  const steps = useLoad('first steps', () => import('./first-steps.tsx'));
   return <Loaded resource={steps}>{(module) => <module.FirstSteps status={status} />}</Loaded>;
 }
 

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The actions that x400d offers for an alert. The fix comes first.
 import type { ComponentChildren } from 'preact';
-import { isNotice } from '../../alert-rows';
-import { nameOf, withQuery } from '../../format';
-import { Button, Command } from '../../ui';
-import { fieldHref } from '../connectors/links';
-import { OrderDialog } from '../queue/orders';
+import { isNotice } from '../../alert-rows.ts';
+import { nameOf, withQuery } from '../../format.ts';
+import { Button, Command } from '../../ui/index.ts';
+import { fieldHref } from '../connectors/links.ts';
+import { OrderDialog } from '../queue/orders.tsx';
 
 /** Dialogs belong to the page, because their row may disappear while they are open. */
 export type ShowDialog = (dialog: ComponentChildren) => void;
 
 // Import the connector actions on demand, because they pull in the code for dialogs and drafts.
 const act = async (action: 'open' | 'enable' | 'resume', dns: Api.Dn[]) =>
-  (await import('../connectors/actions')).act(action, dns);
+  (await import('../connectors/actions.tsx')).act(action, dns);
 
 const SUBJECTS: Record<string, string> = {
   'local-mta-name': 'our name',
@@ -34,11 +34,11 @@ function actionOf(alert: Api.Attention, offer: Api.Offer, show: ShowDialog): Act
   const name = encodeURIComponent(nameOf(dn));
   const close = () => show(null);
   async function test() {
-    const { TestDialog } = await import('../connectors/test');
+    const { TestDialog } = await import('../connectors/test.tsx');
     show(<TestDialog dns={[dn]} onClose={close} />);
   }
   async function addHost() {
-    const { AddHostDialog } = await import('../connectors/add-host');
+    const { AddHostDialog } = await import('../connectors/add-host.tsx');
     // x400d lists this offer first only if the partner's name and password were correct.
     const authenticated = offer === alert.offers[0];
     show(<AddHostDialog {...{ dn, authenticated }} host={text} onClose={close} />);

@@ -2,13 +2,13 @@
 // Two tones, repeated on every page while mail is stopped or urgent mail is late, until somebody
 // acknowledges the alert.
 import { computed, effect, signal } from '@preact/signals';
-import { endedUnnoticed } from '../../activity';
-import { soundsAlarm } from '../../alert-rows';
-import { openAlerts } from '../../alerts';
-import { stale } from '../../live';
-import { prefer, preferences } from '../../preferences';
-import { signedIn } from '../../session';
-import { Button } from '../../ui/button';
+import { endedUnnoticed } from '../../activity.ts';
+import { soundsAlarm } from '../../alert-rows.ts';
+import { openAlerts } from '../../alerts.ts';
+import { stale } from '../../live.ts';
+import { prefer, preferences } from '../../preferences.ts';
+import { signedIn } from '../../session.ts';
+import { Button } from '../../ui/button.tsx';
 
 const REPEAT_MS = 4000;
 let audio: AudioContext | undefined;

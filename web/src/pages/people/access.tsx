@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The user agents of one mailbox: what they may do, their password, and which of them are bound.
 import { useState } from 'preact/hooks';
-import { useNewPassword } from '../../frame/new-password';
-import { shellCommand } from '../../text';
-import { Button, Section, SelectField, Text } from '../../ui';
-import { changeOf } from '../changes/change';
-import { ChangeDialog } from '../changes/edit';
-import { BoundUsers } from './bound-users';
-import { WhereUsersCall } from './users-stack';
+import { useNewPassword } from '../../frame/new-password.tsx';
+import { shellCommand } from '../../text.ts';
+import { Button, Section, SelectField, Text } from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { ChangeDialog } from '../changes/edit.tsx';
+import { BoundUsers } from './bound-users.tsx';
+import { WhereUsersCall } from './users-stack.tsx';
 
 const ACCESS: [Api.Access, string][] = [
   ['both', 'P3 and P7'],

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives a mailbox or list an Internet address, which is an alias at the site's gateway.
 import { useState } from 'preact/hooks';
-import { shellCommand } from '../../text';
-import { Checkbox, TextField } from '../../ui';
-import { changeOf } from '../changes/change';
-import { ChangeDialog } from '../changes/edit';
+import { shellCommand } from '../../text.ts';
+import { Checkbox, TextField } from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { ChangeDialog } from '../changes/edit.tsx';
 
 export function AliasDialog({ person, onClose }: { person: Api.Person; onClose: () => void }) {
   const [typed, setTyped] = useState('');

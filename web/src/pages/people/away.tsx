@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The absence of a mailbox's owner: says who gets the mail until when, and sets or ends that.
 import { useState } from 'preact/hooks';
-import { partyOf } from '../../address';
-import { Button, Checkbox, Section, Text, TextField } from '../../ui';
-import { ChangeDialog, ReviewEdit } from '../changes/edit';
-import { ownValues } from '../directory/values';
-import { RecipientField } from '../directory/widgets/recipient';
-import { periodOf, PersonLink } from './words';
+import { partyOf } from '../../address.ts';
+import { Button, Checkbox, Section, Text, TextField } from '../../ui/index.ts';
+import { ChangeDialog, ReviewEdit } from '../changes/edit.tsx';
+import { ownValues } from '../directory/values.ts';
+import { RecipientField } from '../directory/widgets/recipient.tsx';
+import { periodOf, PersonLink } from './words.tsx';
 
 interface Props {
   person: Api.Person;

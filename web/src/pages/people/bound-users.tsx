@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The user agents that are bound now: those of one mailbox, and all of them at /people/bound.
-import { count, nameOf } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { Age, CopyAsCtl, Grid, Loaded, PageHead, type Column } from '../../ui';
-import { WhereUsersCall } from './users-stack';
-import { personHref } from './words';
+import { count, nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { Age, CopyAsCtl, Grid, Loaded, PageHead, type Column } from '../../ui/index.ts';
+import { WhereUsersCall } from './users-stack.tsx';
+import { personHref } from './words.tsx';
 
 type User = Api.BoundUser;
 

@@ -2,17 +2,17 @@
 // The dialog for somebody who leaves. It asks what becomes of the mail, and its review shows every
 // list and other object from which x400d will take the person.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { nameOf, plural } from '../../format';
-import { useApi, useSettled } from '../../resource';
-import { may } from '../../session';
-import { shellCommand } from '../../text';
-import { attempt, SelectField } from '../../ui';
-import { changeOf, readObject } from '../changes/change';
-import { Review } from '../changes/review';
-import { RecipientField } from '../directory/widgets/recipient';
-import { loadMailbox } from '../mailboxes/names';
-import { deleteOrphans } from '../mailboxes/orphans';
+import { call } from '../../api.ts';
+import { nameOf, plural } from '../../format.ts';
+import { useApi, useSettled } from '../../resource.ts';
+import { may } from '../../session.ts';
+import { shellCommand } from '../../text.ts';
+import { attempt, SelectField } from '../../ui/index.ts';
+import { changeOf, readObject } from '../changes/change.ts';
+import { Review } from '../changes/review.tsx';
+import { RecipientField } from '../directory/widgets/recipient.tsx';
+import { loadMailbox } from '../mailboxes/names.ts';
+import { deleteOrphans } from '../mailboxes/orphans.tsx';
 import './people.css';
 
 const FATES = [

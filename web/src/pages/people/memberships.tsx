@@ -3,15 +3,15 @@
 // members that the list has at that moment, so a colleague's change to the list is kept.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { shortAddress } from '../../address';
-import { count, nameOf } from '../../format';
-import { shellCommand } from '../../text';
-import { Button, Section } from '../../ui';
-import { changeOf } from '../changes/change';
-import { Review } from '../changes/review';
-import { RecipientInput, written } from '../directory/widgets/recipient';
-import { Members } from '../route/members';
-import { PersonLink } from './words';
+import { shortAddress } from '../../address.ts';
+import { count, nameOf } from '../../format.ts';
+import { shellCommand } from '../../text.ts';
+import { Button, Section } from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { Review } from '../changes/review.tsx';
+import { RecipientInput, written } from '../directory/widgets/recipient.tsx';
+import { Members } from '../route/members.tsx';
+import { PersonLink } from './words.tsx';
 
 interface Edit {
   verb: 'add' | 'remove';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // /people and /people/DN: the mailboxes, lists and contacts, and the panel of one of them.
 import { useState } from 'preact/hooks';
-import { shortAddress } from '../../address';
-import { call } from '../../api';
-import { live } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
-import { navigate, param, setParams } from '../../router';
+import { shortAddress } from '../../address.ts';
+import { call } from '../../api.ts';
+import { live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
+import { navigate, param, setParams } from '../../router.ts';
 import {
   Button,
   Empty,
@@ -19,15 +19,15 @@ import {
   Text,
   type Column,
   type MenuItem,
-} from '../../ui';
-import { classWords, newHref } from '../directory/names';
-import { NewMailboxDialog } from '../mailboxes/new-mailbox';
-import { usePaging } from '../mailboxes/paging';
-import { AllBoundUsers, BoundUsersLink } from './bound-users';
+} from '../../ui/index.ts';
+import { classWords, newHref } from '../directory/names.ts';
+import { NewMailboxDialog } from '../mailboxes/new-mailbox.tsx';
+import { usePaging } from '../mailboxes/paging.tsx';
+import { AllBoundUsers, BoundUsersLink } from './bound-users.tsx';
 import './people.css';
-import { Person } from './person';
-import { ExportPeople, ImportPeople } from './sheets';
-import { Absence, namesOf, personHref, Source } from './words';
+import { Person } from './person.tsx';
+import { ExportPeople, ImportPeople } from './sheets.tsx';
+import { Absence, namesOf, personHref, Source } from './words.tsx';
 
 const COLUMNS: Column<Api.Person>[] = [
   {

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // The panel of one mailbox, list or contact: who it is, its lists, its absence, and what names it.
 import { useState } from 'preact/hooks';
-import { shortAddress } from '../../address';
-import { count, nameOf, plural, withQuery } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { navigate, param } from '../../router';
-import { Button, Facts, Loaded, quoteValue, Section, Text } from '../../ui';
-import { useObject } from '../changes/change';
-import { objectHref } from '../directory/names';
-import { RenameDialog } from '../directory/rename';
-import { mailboxHref } from '../mailboxes/names';
-import { Access } from './access';
-import { AliasDialog } from './alias';
-import { Away } from './away';
-import { LeaveDialog } from './leave';
-import { ListMembers, MemberOf } from './memberships';
-import { personHref, PersonLink } from './words';
+import { shortAddress } from '../../address.ts';
+import { count, nameOf, plural, withQuery } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { navigate, param } from '../../router.ts';
+import { Button, Facts, Loaded, quoteValue, Section, Text } from '../../ui/index.ts';
+import { useObject } from '../changes/change.ts';
+import { objectHref } from '../directory/names.ts';
+import { RenameDialog } from '../directory/rename.tsx';
+import { mailboxHref } from '../mailboxes/names.ts';
+import { Access } from './access.tsx';
+import { AliasDialog } from './alias.tsx';
+import { Away } from './away.tsx';
+import { LeaveDialog } from './leave.tsx';
+import { ListMembers, MemberOf } from './memberships.tsx';
+import { personHref, PersonLink } from './words.tsx';
 
 const listHref = () => withQuery('/people', { q: param('q'), sort: param('sort') });
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // People from a spreadsheet and to one. x400d reads and writes the sheet; the page only passes it on.
 import { useState } from 'preact/hooks';
-import { send } from '../../api';
-import { shellCommand } from '../../text';
-import { Button, Dialog, download, HelpLink, Menu, SelectField, TextArea } from '../../ui';
-import { changeOf } from '../changes/change';
-import { FileButton } from '../changes/file-button';
-import { Review } from '../changes/review';
-import { useSites } from '../directory/schema';
+import { send } from '../../api.ts';
+import { shellCommand } from '../../text.ts';
+import { Button, Dialog, download, HelpLink, Menu, SelectField, TextArea } from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { FileButton } from '../changes/file-button.tsx';
+import { Review } from '../changes/review.tsx';
+import { useSites } from '../directory/schema.ts';
 import './sheets.css';
 
 /** The review counts all changes, and shows so many. */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says where user agents call, and adds a stack for them if there is none.
 import { useState } from 'preact/hooks';
-import { live } from '../../live';
-import { shellCommand } from '../../text';
-import { Button, Notice, TextField } from '../../ui';
-import { changeOf } from '../changes/change';
-import { ChangeDialog } from '../changes/edit';
-import { objectHref } from '../directory/names';
+import { live } from '../../live.ts';
+import { shellCommand } from '../../text.ts';
+import { Button, Notice, TextField } from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { ChangeDialog } from '../changes/edit.tsx';
+import { objectHref } from '../directory/names.ts';
 
 /** Each is an attribute of the stack, and an option of x400ctl user listen. */
 const FIELDS: [name: string, label: string, hint?: string][] = [

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the table and the panel of People both say of a person, and links to one.
-import { partyOf } from '../../address';
-import { encodePath, nameOf, withQuery } from '../../format';
-import { param } from '../../router';
-import { State, Text } from '../../ui';
+import { partyOf } from '../../address.ts';
+import { encodePath, nameOf, withQuery } from '../../format.ts';
+import { param } from '../../router.ts';
+import { State, Text } from '../../ui/index.ts';
 
 /** Keeps the filter, so that the list beside the panel stays as it is. */
 export const personHref = (dn: Api.Dn): string =>

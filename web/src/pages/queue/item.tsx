@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // How a queued item is shown in a line.
-import { shortAddress, withAddresses } from '../../address';
-import { nameOf, size } from '../../format';
-import { visible } from '../../text';
-import { Age, Card, Relative, State, Text, type Column, type Tone } from '../../ui';
-import { Correspondent } from '../correspondent';
-import { RowLabel } from '../message/label';
+import { shortAddress, withAddresses } from '../../address.ts';
+import { nameOf, size } from '../../format.ts';
+import { visible } from '../../text.ts';
+import { Age, Card, Relative, State, Text, type Column, type Tone } from '../../ui/index.ts';
+import { Correspondent } from '../correspondent.tsx';
+import { RowLabel } from '../message/label.tsx';
 
 const TONES: Record<Api.ItemState, Tone> = {
   ready: 'idle',

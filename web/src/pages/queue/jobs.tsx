@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Orders that the MTA is carrying out. They are its own, so every browser shows them.
 import { signal } from '@preact/signals';
-import { personOf } from '../../address';
-import { asApiError, call } from '../../api';
-import { plural } from '../../format';
-import { useKeys } from '../../keys';
-import { useApi } from '../../resource';
-import { session } from '../../session';
-import { attempt, Button, Notice, Relative, Text, toast } from '../../ui';
-import { reasons } from '../bulk/confirm';
-import { useSubject } from '../track/subject';
+import { personOf } from '../../address.ts';
+import { asApiError, call } from '../../api.ts';
+import { plural } from '../../format.ts';
+import { useKeys } from '../../keys.ts';
+import { useApi } from '../../resource.ts';
+import { session } from '../../session.ts';
+import { attempt, Button, Notice, Relative, Text, toast } from '../../ui/index.ts';
+import { reasons } from '../bulk/confirm.tsx';
+import { useSubject } from '../track/subject.ts';
 
 export const WORDS: Record<Api.OrderAction, { verb: string; doing: string; done: string }> = {
   hold: { verb: 'Hold', doing: 'Holding', done: 'held' },

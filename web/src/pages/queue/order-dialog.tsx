@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows what an order would touch, and asks for what it needs.
 import { useState } from 'preact/hooks';
-import { asApiError, isCancelled } from '../../api';
-import { count, nameOf } from '../../format';
-import { live } from '../../live';
-import { useApi, useLoad } from '../../resource';
-import { Checkbox, CopyAsCtl, Loaded, SelectField, TextField, type Selection } from '../../ui';
-import { Confirm, type Summary } from '../bulk/confirm';
-import { begin, Described, preview, WORDS } from './jobs';
+import { asApiError, isCancelled } from '../../api.ts';
+import { count, nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi, useLoad } from '../../resource.ts';
+import {
+  Checkbox,
+  CopyAsCtl,
+  Loaded,
+  SelectField,
+  TextField,
+  type Selection,
+} from '../../ui/index.ts';
+import { Confirm, type Summary } from '../bulk/confirm.tsx';
+import { begin, Described, preview, WORDS } from './jobs.tsx';
 
 export type Target = Pick<Api.Order, 'ids' | 'filter' | 'except' | 'state' | 'connector'> &
   Partial<Pick<Selection, 'allAt'>>;

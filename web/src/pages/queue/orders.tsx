@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The buttons and keys that give orders about queued items.
 import { useState } from 'preact/hooks';
-import { count as counted } from '../../format';
-import { useKeys } from '../../keys';
-import { may } from '../../session';
-import { attempt, Button } from '../../ui';
-import { begin, preview, WORDS } from './jobs';
-import { OrderDialog, type Target } from './order-dialog';
+import { count as counted } from '../../format.ts';
+import { useKeys } from '../../keys.ts';
+import { may } from '../../session.ts';
+import { attempt, Button } from '../../ui/index.ts';
+import { begin, preview, WORDS } from './jobs.tsx';
+import { OrderDialog, type Target } from './order-dialog.tsx';
 
 export { OrderDialog, type Target };
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Queues: all that waits, in one list.
 import { useEffect, useState } from 'preact/hooks';
-import { call } from '../../api';
-import { count, nameOf, plural } from '../../format';
-import { live } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
-import { param, setParams, url, withParams } from '../../router';
-import { useSearch } from '../../search';
-import { iso } from '../../time';
+import { call } from '../../api.ts';
+import { count, nameOf, plural } from '../../format.ts';
+import { live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
+import { param, setParams, url, withParams } from '../../router.ts';
+import { useSearch } from '../../search.ts';
+import { iso } from '../../time.ts';
 import {
   Button,
   CopyAsCtl,
@@ -24,13 +24,13 @@ import {
   Tabs,
   useSelection,
   type Selection,
-} from '../../ui';
-import { allRows } from '../bulk/plan';
-import { Message } from '../message/message';
-import { card, COLUMNS, stateName } from './item';
-import { Jobs, queueChanges, withoutLater } from './jobs';
-import { OrderButtons } from './orders';
-import { Retry } from './retry';
+} from '../../ui/index.ts';
+import { allRows } from '../bulk/plan.ts';
+import { Message } from '../message/message.tsx';
+import { card, COLUMNS, stateName } from './item.tsx';
+import { Jobs, queueChanges, withoutLater } from './jobs.tsx';
+import { OrderButtons } from './orders.tsx';
+import { Retry } from './retry.tsx';
 
 const PAGE_ROWS = 100;
 const MOST_ROWS = 10_000; // of one answer

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useKeys } from '../../keys';
-import { live } from '../../live';
-import { may } from '../../session';
-import { attempt, Button, toast } from '../../ui';
-import { act } from '../connectors/actions';
-import { preview } from './jobs';
-import type { Target } from './order-dialog';
+import { useKeys } from '../../keys.ts';
+import { live } from '../../live.ts';
+import { may } from '../../session.ts';
+import { attempt, Button, toast } from '../../ui/index.ts';
+import { act } from '../connectors/actions.tsx';
+import { preview } from './jobs.tsx';
+import type { Target } from './order-dialog.tsx';
 
 const NONE = 'None of these messages is waiting for a connector to retry';
 

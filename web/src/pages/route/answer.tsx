@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where an address goes: a sentence, then every candidate.
-import { shortAddress, withAddresses } from '../../address';
-import { nameOf, withQuery } from '../../format';
-import { connectorHref, live } from '../../live';
-import { navigate } from '../../router';
-import { visible } from '../../text';
-import { Button, Menu, Notice, Section, State, Text, Time } from '../../ui';
-import { badness } from '../connectors/columns';
-import { fieldHref, objectHref } from '../connectors/links';
-import { proposeItem } from '../connectors/propose';
-import { domainOf } from '../directory/widgets/address';
-import { actionText } from '../rules/words';
-import { Members } from './members';
+import { shortAddress, withAddresses } from '../../address.ts';
+import { nameOf, withQuery } from '../../format.ts';
+import { connectorHref, live } from '../../live.ts';
+import { navigate } from '../../router.ts';
+import { visible } from '../../text.ts';
+import { Button, Menu, Notice, Section, State, Text, Time } from '../../ui/index.ts';
+import { badness } from '../connectors/columns.tsx';
+import { fieldHref, objectHref } from '../connectors/links.ts';
+import { proposeItem } from '../connectors/propose.ts';
+import { domainOf } from '../directory/widgets/address.ts';
+import { actionText } from '../rules/words.ts';
+import { Members } from './members.tsx';
 
 interface Props {
   answer: Api.RouteAnswer;

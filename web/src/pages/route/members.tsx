@@ -2,13 +2,13 @@
 // Whom a distribution list reaches.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { shortAddress, withAddresses } from '../../address';
-import { count, nameOf } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { param } from '../../router';
-import { Button, Loaded, Section, State, Text, type Tone } from '../../ui';
-import { objectHref } from '../connectors/links';
+import { shortAddress, withAddresses } from '../../address.ts';
+import { count, nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { param } from '../../router.ts';
+import { Button, Loaded, Section, State, Text, type Tone } from '../../ui/index.ts';
+import { objectHref } from '../connectors/links.ts';
 import './route.css';
 
 const SHOWN = 200;

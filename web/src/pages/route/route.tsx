@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where would this address go?
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { withTypedAddresses } from '../../address';
-import { nameOf } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { param, setParams } from '../../router';
-import { visible } from '../../text';
-import { iso } from '../../time';
-import { Button, Loaded, PageHead, SelectField, TextField } from '../../ui';
-import { Answer } from './answer';
-import { Members } from './members';
-import { RoutingTable } from './table';
+import { withTypedAddresses } from '../../address.ts';
+import { nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { param, setParams } from '../../router.ts';
+import { visible } from '../../text.ts';
+import { iso } from '../../time.ts';
+import { Button, Loaded, PageHead, SelectField, TextField } from '../../ui/index.ts';
+import { Answer } from './answer.tsx';
+import { Members } from './members.tsx';
+import { RoutingTable } from './table.tsx';
 
 const asked = () => ({
   to: withTypedAddresses(param('to')),

@@ -1,13 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // The routing table: the address spaces of all connectors, and the AFTN routes.
 import { useMemo } from 'preact/hooks';
-import { nameOf } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { param } from '../../router';
-import { Empty, Grid, Loaded, Section, sortRows, State, Text, Time, type Column } from '../../ui';
-import { ConnectorState } from '../connectors/columns';
-import { routeHref, Space } from './answer';
+import { nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { param } from '../../router.ts';
+import {
+  Empty,
+  Grid,
+  Loaded,
+  Section,
+  sortRows,
+  State,
+  Text,
+  Time,
+  type Column,
+} from '../../ui/index.ts';
+import { ConnectorState } from '../connectors/columns.tsx';
+import { routeHref, Space } from './answer.tsx';
 
 interface Row {
   connector: Api.Dn;

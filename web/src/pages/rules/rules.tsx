@@ -1,19 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 // The mail rules, in the order in which they are tested. A rule is edited like any other object.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { count, nameOf, withQuery } from '../../format';
-import { live } from '../../live';
-import type { PageProps } from '../../pages';
-import { useApi } from '../../resource';
-import { navigate } from '../../router';
-import { Button, CopyAsCtl, Empty, Loaded, PageHead, quoteValue, State, Text } from '../../ui';
-import { changeOf } from '../changes/change';
-import { Review } from '../changes/review';
-import { objectHref } from '../directory/names';
-import { NewObject } from '../directory/new-object';
-import { applyCommand } from '../directory/values';
-import { actionText } from './words';
+import { call } from '../../api.ts';
+import { count, nameOf, withQuery } from '../../format.ts';
+import { live } from '../../live.ts';
+import type { PageProps } from '../../pages.ts';
+import { useApi } from '../../resource.ts';
+import { navigate } from '../../router.ts';
+import {
+  Button,
+  CopyAsCtl,
+  Empty,
+  Loaded,
+  PageHead,
+  quoteValue,
+  State,
+  Text,
+} from '../../ui/index.ts';
+import { changeOf } from '../changes/change.ts';
+import { Review } from '../changes/review.tsx';
+import { objectHref } from '../directory/names.ts';
+import { NewObject } from '../directory/new-object.tsx';
+import { applyCommand } from '../directory/values.ts';
+import { actionText } from './words.ts';
 import './rules.css';
 
 const POSITION_GAP = 10;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Settings page, which links to rarely used pages and to features hidden from the menu.
 import type { ComponentChildren } from 'preact';
-import { useFeatures } from '../../features';
-import { live } from '../../live';
-import { PAGES, UNDER_SETTINGS } from '../../pages';
-import { PageHead, Section, State } from '../../ui';
-import { objectHref } from '../directory/names';
+import { useFeatures } from '../../features.ts';
+import { live } from '../../live.ts';
+import { PAGES, UNDER_SETTINGS } from '../../pages.ts';
+import { PageHead, Section, State } from '../../ui/index.ts';
+import { objectHref } from '../directory/names.ts';
 import './settings.css';
 
 const PURPOSES: Record<string, string> = {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Naming protocol traces and downloading them. In a cluster a trace has one entry for each node.
-import { call } from '../../api';
-import { iso } from '../../time';
-import { download } from '../../ui';
+import { call } from '../../api.ts';
+import { iso } from '../../time.ts';
+import { download } from '../../ui/index.ts';
 
 /** A trace contains messages, so it also requires the right to read contents. */
 export const TRACE_RIGHTS = ['configure', 'contents'] as const;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog that starts a protocol trace.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { nameOf } from '../../format';
-import { live } from '../../live';
-import { Dialog, SelectField, TextField } from '../../ui';
-import { TRACE_RIGHTS, traceName } from './files';
+import { call } from '../../api.ts';
+import { nameOf } from '../../format.ts';
+import { live } from '../../live.ts';
+import { Dialog, SelectField, TextField } from '../../ui/index.ts';
+import { TRACE_RIGHTS, traceName } from './files.ts';
 
 const BY_ADDRESS = 'address';
 const MIB = 1024 * 1024;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The protocol traces that are running or stored, newest first.
 import { useState } from 'preact/hooks';
-import { call } from '../../api';
-import { count, nameOf, size } from '../../format';
-import { useApi } from '../../resource';
-import { relative } from '../../time';
+import { call } from '../../api.ts';
+import { count, nameOf, size } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { relative } from '../../time.ts';
 import {
   Button,
   CopyAsCtl,
@@ -15,9 +15,9 @@ import {
   PageHead,
   State,
   type Column,
-} from '../../ui';
-import { downloadTrace, TRACE_RIGHTS } from './files';
-import { StartTraceDialog } from './start';
+} from '../../ui/index.ts';
+import { downloadTrace, TRACE_RIGHTS } from './files.ts';
+import { StartTraceDialog } from './start.tsx';
 
 /** A trace with one entry per node. Fields that all nodes share are read from `first`. */
 interface Row {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // What this MTA and its peers know about one message.
 import { useRef } from 'preact/hooks';
-import { shortAddress } from '../../address';
-import { asApiError, call } from '../../api';
-import { now } from '../../clock';
-import { useLoad } from '../../resource';
-import { session } from '../../session';
-import { visible } from '../../text';
-import { iso } from '../../time';
-import { isFinal, outcomeOf, stepOf } from './words';
+import { shortAddress } from '../../address.ts';
+import { asApiError, call } from '../../api.ts';
+import { now } from '../../clock.ts';
+import { useLoad } from '../../resource.ts';
+import { session } from '../../session.ts';
+import { visible } from '../../text.ts';
+import { iso } from '../../time.ts';
+import { isFinal, outcomeOf, stepOf } from './words.ts';
 
 interface Knowledge {
   mta: string;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What became of one message, why, and where to mend it.
-import { shortAddress, withAddresses } from '../../address';
-import { call } from '../../api';
-import { count, encodePath, localId, nameOf, size, withQuery } from '../../format';
-import { live } from '../../live';
-import { useApi } from '../../resource';
-import { withParams } from '../../router';
-import { iso } from '../../time';
+import { shortAddress, withAddresses } from '../../address.ts';
+import { call } from '../../api.ts';
+import { count, encodePath, localId, nameOf, size, withQuery } from '../../format.ts';
+import { live } from '../../live.ts';
+import { useApi } from '../../resource.ts';
+import { withParams } from '../../router.ts';
+import { iso } from '../../time.ts';
 import {
   Button,
   Copy,
@@ -19,13 +19,13 @@ import {
   State,
   Text,
   Time,
-} from '../../ui';
-import { RecentEvents } from '../events/recent';
-import { sentence } from '../events/words';
-import { Label } from '../message/label';
-import { hotlineText, useHistory, type History, type Result } from './history';
-import { Steps } from './timeline';
-import { causeOf, isPassedOn, isWaiting, outcomeOf, stepOf, worstFirst } from './words';
+} from '../../ui/index.ts';
+import { RecentEvents } from '../events/recent.tsx';
+import { sentence } from '../events/words.tsx';
+import { Label } from '../message/label.tsx';
+import { hotlineText, useHistory, type History, type Result } from './history.ts';
+import { Steps } from './timeline.tsx';
+import { causeOf, isPassedOn, isWaiting, outcomeOf, stepOf, worstFirst } from './words.ts';
 
 const RECIPIENTS_MOST = 50;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The subject of a message, which tracking knows without the content being read.
-import { useApi } from '../../resource';
-import { may } from '../../session';
+import { useApi } from '../../resource.ts';
+import { may } from '../../session.ts';
 
 /** Undefined for those who may not read contents. The MTA logs that the others have asked. */
 export function useSubject(mtsId?: string): string | undefined {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // One time line over this MTA and its peers, with a lane for each.
-import { count, plural } from '../../format';
-import { duration } from '../../time';
-import { Empty, Loaded, Notice, Shape, Text, Time } from '../../ui';
-import { useHistory, type History } from './history';
+import { count, plural } from '../../format.ts';
+import { duration } from '../../time.ts';
+import { Empty, Loaded, Notice, Shape, Text, Time } from '../../ui/index.ts';
+import { useHistory, type History } from './history.ts';
 import './track.css';
-import { stepOf } from './words';
+import { stepOf } from './words.ts';
 
 const STEPS_MOST = 200;
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef } from 'preact/hooks';
-import { personOf, shortAddress } from '../../address';
-import { call, type Answer } from '../../api';
-import { count, localId, plural, size, type Query } from '../../format';
-import { useApi } from '../../resource';
-import { param, withParams } from '../../router';
-import { useSearch } from '../../search';
-import { may, session } from '../../session';
-import { visible } from '../../text';
-import { iso } from '../../time';
+import { personOf, shortAddress } from '../../address.ts';
+import { call, type Answer } from '../../api.ts';
+import { count, localId, plural, size, type Query } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { param, withParams } from '../../router.ts';
+import { useSearch } from '../../search.ts';
+import { may, session } from '../../session.ts';
+import { visible } from '../../text.ts';
+import { iso } from '../../time.ts';
 import {
   Button,
   Card,
@@ -29,12 +29,12 @@ import {
   Time,
   withTerm,
   type Column,
-} from '../../ui';
-import { collect, EXPORTED_MOST, exportFound } from '../events/search';
-import { RowLabel } from '../message/label';
-import { TrackedMessage } from './message';
-import { Retention } from './timeline';
-import { outcomeOf, summaryOf, worstFirst } from './words';
+} from '../../ui/index.ts';
+import { collect, EXPORTED_MOST, exportFound } from '../events/search.ts';
+import { RowLabel } from '../message/label.tsx';
+import { TrackedMessage } from './message.tsx';
+import { Retention } from './timeline.tsx';
+import { outcomeOf, summaryOf, worstFirst } from './words.ts';
 
 type Message = Api.TrackedMessage;
 type Found = Answer<'GET /v1/track/search'>;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The words for the outcomes of tracking. The sentences for its steps and causes come from the MTA.
-import type { Tone } from '../../ui';
+import type { Tone } from '../../ui/index.ts';
 
 const TONES: Record<string, Tone> = {
   'not-delivered': 'bad',

@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // Monthly traffic for each partner: daily and hourly charts, a table, and CSV export.
-import { apiUrl } from '../../api';
-import { now } from '../../clock';
-import { count, nameOf, plural, size } from '../../format';
-import { useApi } from '../../resource';
-import { param, setParams, withParams } from '../../router';
-import { duration, formatDay, iso } from '../../time';
-import { Empty, Facts, Grid, Loaded, PageHead, SelectField, sortRows, type Column } from '../../ui';
-import { Plot } from '../../ui/plot';
-import { DAY_MS } from '../../ui/plot-ticks';
+import { apiUrl } from '../../api.ts';
+import { now } from '../../clock.ts';
+import { count, nameOf, plural, size } from '../../format.ts';
+import { useApi } from '../../resource.ts';
+import { param, setParams, withParams } from '../../router.ts';
+import { duration, formatDay, iso } from '../../time.ts';
+import {
+  Empty,
+  Facts,
+  Grid,
+  Loaded,
+  PageHead,
+  SelectField,
+  sortRows,
+  type Column,
+} from '../../ui/index.ts';
+import { Plot } from '../../ui/plot.tsx';
+import { DAY_MS } from '../../ui/plot-ticks.ts';
 import './traffic.css';
 
 interface Partner extends Api.PartnerTraffic {

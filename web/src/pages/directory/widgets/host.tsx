@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an entry of a host list means to x400d, which resolves the names.
 import { useEffect, useState } from 'preact/hooks';
-import { call } from '../../../api';
-import { live } from '../../../live';
-import { useApi, useLoad } from '../../../resource';
-import { may } from '../../../session';
-import { State, Text } from '../../../ui';
+import { call } from '../../../api.ts';
+import { live } from '../../../live.ts';
+import { useApi, useLoad } from '../../../resource.ts';
+import { may } from '../../../session.ts';
+import { State, Text } from '../../../ui/index.ts';
 
 /** So that the name server is not asked for every key. */
 const TYPING_MS = 700;

@@ -2,12 +2,12 @@
 // Widgets for lists. Each ends with an empty row, so that adding an item is only typing it.
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { count } from '../../../format';
-import { Button, Text } from '../../../ui';
-import { addressOf, audience, PARTS, partsOf } from './address';
-import { HostNote, useHostNames } from './host';
-import { RecipientInput } from './recipient';
-import { asShown, example, typing, type WidgetProps } from './widget';
+import { count } from '../../../format.ts';
+import { Button, Text } from '../../../ui/index.ts';
+import { addressOf, audience, PARTS, partsOf } from './address.ts';
+import { HostNote, useHostNames } from './host.tsx';
+import { RecipientInput } from './recipient.tsx';
+import { asShown, example, typing, type WidgetProps } from './widget.ts';
 
 const ROWS_SHOWN = 50;
 

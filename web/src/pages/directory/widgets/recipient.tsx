@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // A mailbox, list or contact by its name, with suggestions, or an O/R address.
 import { useId, useState } from 'preact/hooks';
-import { nameOf } from '../../../format';
-import { useApi } from '../../../resource';
-import { Field } from '../../../ui';
-import { asShown, typing, type WidgetProps } from './widget';
+import { nameOf } from '../../../format.ts';
+import { useApi } from '../../../resource.ts';
+import { Field } from '../../../ui/index.ts';
+import { asShown, typing, type WidgetProps } from './widget.ts';
 
 const siteOf = (dn: Api.Dn) => dn.split('/', 3).join('/').toLowerCase();
 const KINDS = ['list', 'mailbox', 'contact'];

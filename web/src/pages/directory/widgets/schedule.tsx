@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // A schedule: a word, or times of the week as text and as a grid of quarters of an hour.
 import { useState } from 'preact/hooks';
-import { now } from '../../../clock';
-import { live } from '../../../live';
-import { may } from '../../../session';
-import { ChoiceWidget } from './simple';
-import { clock, DAY, DAYS, parseWeek, printWeek, spansOf, WEEK, type Week } from './week';
-import { typing, type WidgetProps } from './widget';
+import { now } from '../../../clock.ts';
+import { live } from '../../../live.ts';
+import { may } from '../../../session.ts';
+import { ChoiceWidget } from './simple.tsx';
+import { clock, DAY, DAYS, parseWeek, printWeek, spansOf, WEEK, type Week } from './week.ts';
+import { typing, type WidgetProps } from './widget.ts';
 
 const TIMES = 'selected times';
 const CELL = 15;

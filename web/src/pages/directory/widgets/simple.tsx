@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Widgets for attributes with one value.
 import { useState } from 'preact/hooks';
-import { nameOf, plural } from '../../../format';
-import { live } from '../../../live';
-import { useApi } from '../../../resource';
-import { visible } from '../../../text';
-import { Button } from '../../../ui';
-import { objectHref, parentOf } from '../names';
-import { HIDDEN, meaning } from '../values';
-import { example, typing, type WidgetProps } from './widget';
+import { nameOf, plural } from '../../../format.ts';
+import { live } from '../../../live.ts';
+import { useApi } from '../../../resource.ts';
+import { visible } from '../../../text.ts';
+import { Button } from '../../../ui/index.ts';
+import { objectHref, parentOf } from '../names.ts';
+import { HIDDEN, meaning } from '../values.ts';
+import { example, typing, type WidgetProps } from './widget.ts';
 
 const LONG_TEXT = 1000;
 const MOST_RADIOS = 4;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { withTypedAddresses } from '../../../address';
-import type { ControlProps } from '../../../ui';
-import type { Attribute } from '../schema';
-import type { Value } from '../values';
+import { withTypedAddresses } from '../../../address.ts';
+import type { ControlProps } from '../../../ui/index.ts';
+import type { Attribute } from '../schema.ts';
+import type { Value } from '../values.ts';
 
 export interface WidgetProps {
   /** Absent: the object is new. */
