@@ -12,7 +12,7 @@ COPY --from=node /usr/local /usr/local
 WORKDIR /src
 # Install the packages first, so that this layer stays cached when the source changes.
 COPY tools/deps tools/progress tools/
-COPY web/package.json web/package-lock.json web/
+COPY web/package.json web/package-lock.json web/.npmrc web/
 RUN tools/deps build page
 COPY . .
 RUN meson setup build --buildtype=release --strip --auto-features=enabled \
