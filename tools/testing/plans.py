@@ -333,7 +333,8 @@ def release() -> Plan:
     plan.add_lane([stage.needing(optimised) for stage in site_lane(form_in_turn())], beside='browser')
 
     old = Build('build-last-release', ['tools/build-last-release', 'src/prog/x400d/x400d',
-                                       'src/prog/x400gw/x400gw',
+                                       'src/prog/x400gw/x400gw', 'src/prog/x400drop/x400drop',
+                                       'src/prog/x400aftn/x400aftn', 'src/prog/x400swim/x400swim',
                                        'src/store/postgresql/x400d-postgresql.so'])
     mixed = Pytest('mixed-versions', ['-m=mixed_versions', 'tests'], {**FULL, 'X400D_OLD': LAST_RELEASE})
     mixed.needing(optimised, old).described('clusters with nodes of the last release; needs a quiet machine')
