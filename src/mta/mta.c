@@ -2,6 +2,7 @@
 /* Makes an MTA of its rooms, configures it, loads its queues from the store, and frees it. */
 #include "mta/active/active.h"
 
+#include "conf/directory/unchanged.h"
 #include "mta/accept/accept.h"
 #include "mta/accept/partials.h"
 #include "mta/config/identifiers.h"
@@ -160,13 +161,17 @@ void mta_free(struct mta **handle)
 void mta_adopt(struct mta *mta, struct mta_settings **settings)
 {
     struct mta_settings *before = mta->settings;
+    const struct directory *old_directory = mta_directory(mta);
 
     mta->settings = *settings;
     *settings = before;
     mta_identifiers_follow(mta, before);
     mta_rule_matches_follow(mta);
-    mta_lanes_configure(mta, before ? before->directory : NULL);
-    mta_queues_follow_order(mta);
+    mta_lanes_configure(mta, old_directory);
+    if (!directory_is_unchanged(old_directory, mta_directory(mta), 1u << CONF_CONNECTOR)) {
+        mta_queues_follow_order(mta);
+        mta->batch->has_no_attached_orphan = false;
+    }
     if (before && !mts_gdi_equal(&before->identity.gdi, &mta->settings->identity.gdi))
         mta_profile_forget_domains(mta);
     mta->route_changes++;

@@ -21,6 +21,7 @@ import sys
 from collections.abc import Callable, Iterator
 from typing import Any
 
+import configuration_changes
 import measure
 import sheets
 import start
@@ -32,10 +33,11 @@ STOPPED_CLOCK = pathlib.Path(__file__).with_name('stopped_clock.c')
 # over the last release. Reset all values to 0.03 after the next release.
 ALLOWED_GROWTH = {'relay-1KiB': 0.03, 'relay-1MiB': 0.03, 'import': 0.03, 'start': 0.03,
                   'quota': -0.75, 'display-name': -0.55, 'leave': -0.55, 'tracking-search': -0.15,
-                  'eml': -0.2}
+                  'eml': -0.2, 'change': -0.93}
 RELAYED = {KIB: 150, MIB: 6}  # messages of each size
 QUEUED, MAILBOXES = 30000, 500
 PEOPLE, TRACKED, STORED, TEXT_LINES = 5000, 1000, 1000, 3000  # of the site that has been in use
+CONNECTORS = 500  # while a mailbox is changed
 PORTION = 32 * KIB
 # Callgrind would count "rep movsb" once for each octet, and copies would then outweigh all else.
 TUNABLES = ':'.join(f'glibc.cpu.x86_rep_{name}_threshold={measure.GIB}' for name in ('movsb', 'stosb'))
@@ -139,6 +141,19 @@ def count_import(daemon: Counted) -> int:
     return daemon.count('import')
 
 
+def count_change(daemon: Counted) -> int:
+    """A change to a mailbox, which affects none of the connectors, nor the gateway."""
+    from harness import gateway, site
+    mta = daemon.relay.mta
+    objects = configuration_changes.objects(mta.place, 'connectors', CONNECTORS)
+    objects |= gateway.gateway_objects(mta.place, site.Place('gate'))
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+    mta.ctl('set', mta.place.mailbox('bob'), 'quota=8000')
+    daemon.count()
+    mta.ctl('set', mta.place.mailbox('bob'), 'quota=9000')
+    return daemon.count('change')
+
+
 def count_used_site(relay: x400.Relay, build: pathlib.Path) -> Iterator[tuple[str, int]]:
     """Jobs whose cost could grow with the site. Each has run once before, to prepare its statements."""
     import search  # The harness looks for the programs when it is imported.
@@ -178,6 +193,7 @@ def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path)
         daemon = Counted(x400.Relay(clients, scratch / 'relay', 1), build, stack)
         yield from count_relaying(daemon)
         yield 'import', count_import(daemon)
+        yield 'change', count_change(daemon)
     relay, used = x400.Relay(clients, scratch / 'start', 1), x400.Relay(clients, scratch / 'used')
     relay.daemon = used.daemon = build / start.DAEMON  # An older x400d may not be able to open a newer store.
     start.fill(relay, QUEUED)

@@ -292,6 +292,8 @@ def test_distress_is_exempt_only_on_a_site_with_air_traffic(bed):
     assert refusals() == ([ann, bob], ['restricted', 'full'])
     add_air_traffic(bed)
     assert refusals() == ([], [None, None])
+    bed.iut.ctl('set', 'to amhsland-3', 'address-spaces-=C=XX; A=ICAO')
+    assert refusals() == ([ann, bob], ['restricted', 'full'])
 
 
 def test_catch_all_takes_looping_mail_only_from_permitted_originators(bed):

@@ -44,7 +44,8 @@ struct entry {
     char dn[];
 };
 
-#define CONF_MARK_SERVED (2u << CONF_CLASS_COUNT) /* A side program serves it. */
+#define CONF_MARK_SERVED      (2u << CONF_CLASS_COUNT) /* A side program serves it. */
+#define CONF_MARK_AIR_TRAFFIC (8u << CONF_CLASS_COUNT) /* a connector for air traffic */
 
 enum conf_index_id { INDEX_GATEWAYS, INDEX_AFTN, INDEX_ADDRESSES, INDEX_REFERENCES, INDEXES };
 

@@ -3,6 +3,7 @@
 #include "conf/directory/conf_internal.h"
 
 #include "conf/directory/former_names.h"
+#include "conf/directory/unchanged.h"
 #include "conf/document/compact_json.h"
 
 #include <stdlib.h>
@@ -53,6 +54,21 @@ void directory_diff(const struct directory *before, const struct directory *afte
         each(ctx, DIRECTORY_REMOVED, &entry->object, NULL);
     }
     sorted_compare(&before->objects, &after->objects, classes, tell_others, &c);
+}
+
+static void note_difference(void *is_unchanged, void *, void *)
+{
+    *(bool *)is_unchanged = false;
+}
+
+bool directory_is_unchanged(const struct directory *before, const struct directory *after,
+                            unsigned classes)
+{
+    bool is_unchanged = before != NULL;
+
+    if (before)
+        sorted_compare(&before->objects, &after->objects, classes, note_difference, &is_unchanged);
+    return is_unchanged;
 }
 
 /* The value, or "***" for a secret; a new reference. */

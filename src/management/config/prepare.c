@@ -90,6 +90,8 @@ static void put_unchanged_gateways(struct prepared *p, const struct admin_change
 
         if (!connector || !old || !json_equal(old->json, o->json))
             continue;
+        if (!conf_implied_connector_may_differ(change->before, change->after, o))
+            continue;
         if (!slice_eq(slice_str(connector), slice_str(conf_implied_connector(change->after, o))))
             p->error = control_put_entry(p->txn, o);
     }

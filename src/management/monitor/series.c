@@ -7,6 +7,7 @@
 
 #include "base/hash.h"
 #include "base/units.h"
+#include "conf/directory/unchanged.h"
 #include "management/common/context.h"
 #include "management/common/task.h"
 #include "management/monitor/monitor.h"
@@ -53,7 +54,7 @@ struct subject {
     struct series_row last;  /* the counters and levels of the last sample */
     int64_t last_s;          /* time of the last sample */
     int64_t counted_ms;      /* The next sample counts the activity after this time. */
-    /* configuration revision at which the name history was last read, or 0 */
+    /* the series' changed_revision when the name history was last read, or 0 */
     int64_t revision;
     int64_t reassigned_ms; /* when the name was last reused for another connector */
     /* timestamp for any blocks opened by the final sample of the name's previous connector */
@@ -73,11 +74,13 @@ struct series {
     struct subject whole; /* followed by one for each queue, in their order */
     struct subject *tail;
     struct subject *turn; /* the next to be sampled in this round */
+    struct directory *followed;
+    int64_t changed_revision; /* No name of a connector has changed hands since this revision. */
 
     /* These serve the read that finds out whether a connector's name has passed to another
      * connector (storage/name_history.h). While it runs, they and the task's arena belong to the
      * reading thread. */
-    int64_t revision; /* of the directory when the read began */
+    int64_t revision; /* changed_revision when the read began */
     const char **dns;
     size_t count;
     json_t *histories;
@@ -444,16 +447,32 @@ static bool list_names(struct series *s)
     return s->dns != NULL;
 }
 
+/* A cluster node may skip revisions, in which a connector can have been added and removed again. */
+static void follow_directory(struct series *s)
+{
+    struct directory *directory = mta_directory(s->mta);
+    const int64_t revision = directory_revision(directory);
+
+    if (directory == s->followed)
+        return;
+    if (!directory_is_unchanged(s->followed, directory, 1u << CONF_CONNECTOR) ||
+        revision != directory_revision(s->followed) + 1)
+        s->changed_revision = revision;
+    directory_unref(&s->followed);
+    s->followed = directory_ref(directory);
+}
+
 /* New queues are added at the end of the list. So if the history of the last one's name is up to
  * date, all are, and nothing has to be read. */
 void series_follow_names(struct series *s)
 {
-    const int64_t revision = directory_revision(mta_directory(s->mta));
-
+    follow_directory(s);
     follow_queues(s);
-    if (s->task.is_reading || !s->tail->queue || s->tail->revision == revision || !list_names(s))
+    if (s->task.is_reading || !s->tail->queue || s->tail->revision == s->changed_revision)
         return;
-    s->revision = revision;
+    if (!list_names(s))
+        return;
+    s->revision = s->changed_revision;
     json_object_clear(s->histories);
     task_try_read(s, read_names, names_fetched);
 }
@@ -508,6 +527,7 @@ static void clear(void *ctx)
         if (subject->queue)
             free(subject);
     }
+    directory_unref(&s->followed);
 }
 
 struct series *series_new(struct control *c)

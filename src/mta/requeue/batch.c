@@ -195,13 +195,13 @@ static void wake_orphans(const struct mta *mta, struct mta_queue *q)
  * result is cached, because looking up thousands of connectors would dominate every batch. */
 static bool are_attached_queues_configured(struct mta *mta)
 {
-    if (mta->batch->configured_as_of == mta->route_changes)
+    if (mta->batch->has_no_attached_orphan)
         return true;
     LIST_FOR(struct mta_queue, q, &mta->queues->all, link) {
         if (q->ops && is_orphan(mta, q))
             return false;
     }
-    mta->batch->configured_as_of = mta->route_changes;
+    mta->batch->has_no_attached_orphan = true;
     return true;
 }
 

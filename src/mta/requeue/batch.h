@@ -13,7 +13,7 @@ struct mta_batch {
     struct mta_request *request; /* fetches the rows of the batch's items */
     unsigned awaiting_lookups;   /* number of decisions waiting for a store read */
     int64_t gathers_until;       /* Until then, repeated failures of connectors share one batch. */
-    uint32_t configured_as_of;   /* the MTA's route_changes when no attached queue was an orphan */
+    bool has_no_attached_orphan; /* true once verified, until a connector changes */
 };
 
 /* Runs one batch. Further batches are scheduled automatically. */

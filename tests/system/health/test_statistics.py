@@ -129,6 +129,23 @@ def test_figures_follow_the_connector_and_not_its_name(two):
     assert figures(london.restart(), 'name', 'removed', 'sent') == expected
 
 
+def test_only_a_change_of_connectors_separates_their_figures(two):
+    london, paris = two
+    for mailbox in 'carol', 'dave':
+        send(london, paris)
+        london.wait_idle()
+        london.ctl('add', 'mailbox', mailbox)
+    assert figures(london, 'removed', 'sent') == [(False, 2)]
+    london.ctl('delete', 'to paris')
+    london.ctl('delete', 'carol')
+    london.ctl('apply', london.seed)
+    london.ctl('delete', 'dave')
+    wait_for(lambda: figures(london, 'removed', 'sent') == [(False, 0), (True, 2)], 'the figures are stored')
+    send(london, paris)
+    london.wait_idle()
+    assert figures(london.restart(), 'removed', 'sent') == [(False, 1), (True, 2)]
+
+
 def test_figures_that_are_first_sampled_during_a_removal_stay_with_the_old_connector(two):
     london, paris = two
     send(london, paris)

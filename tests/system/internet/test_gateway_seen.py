@@ -290,6 +290,27 @@ def test_a_gateway_keeps_the_connector_that_a_released_site_file_implies(world):
     assert is_stored() and named() == 'out'
 
 
+@pytest.mark.parametrize('change, affects_route', [
+    (['add', 'mailbox', 'carol'], False),
+    (['add', 'alias', 'pat@example.com', 'C=XA; A= ; P=Far; S=Pat'], False),
+    (['add', 'alias', 'anybody@example.invalid', 'C=XA; A= ; P=Far; S=Pat'], True),
+    (['set', 'to gate', 'address-spaces=C=XA'], True)])
+def test_a_gateway_that_was_stored_without_its_connector_keeps_it(world, change, affects_route):
+    here, gate = Place('london'), Place('gate')
+    dn = gateway_dn(here)
+    mta = world.mta(here, site(here, [Place('partner')], **{'address-spaces': ['*']})).start()
+    Api(mta).post('/v1/apply', {'objects': gateway_objects(here, gate)})
+    mta.stop()
+    with contextlib.closing(sqlite3.connect(mta.store / 'store.db')) as db, db:
+        db.execute("UPDATE entries SET json = json_remove(json, '$.connector') WHERE dn = ?", [dn])
+    mta.start().ctl(*change)
+    mta.stop()
+    with contextlib.closing(sqlite3.connect(mta.store / 'store.db')) as db:
+        [(text,)] = db.execute('SELECT json FROM entries WHERE dn = ?', [dn])
+    assert ('connector' in json.loads(text)) == affects_route
+    assert Api(mta.start()).get(f'/v1/objects{dn}')['object']['connector'] == here.connector(gate)
+
+
 def observations(x, serial, events=(), **more):
     counts = dict.fromkeys(['to-x400', 'from-x400', 'refused', 'returned', 'deferred'], 0)
     gateway = {'program': 'x400gw', 'version': '9', 'mta-name': 'gate', 'started-ms': 1, 'stopping': False,

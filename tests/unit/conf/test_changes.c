@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "conf/directory/edit/edit.h"
 #include "conf/directory/index/parties.h"
+#include "conf/directory/unchanged.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +19,8 @@ enum { ROUNDS = 4000, CHANGES_MAX = 4, ACCEPTED_MIN = ROUNDS / 10 };
 #define CONN   "/cn=Configuration/cn=Connections/cn="
 
 #define STACKED(site)                                                                              \
-    "{\"remote-mta-name\": \"X\", \"schedule\": \"never\", \"stack\": \"" site HERE "/cn=TCP\""
+    "{\"remote-mta-name\": \"X\", \"remote-hosts\": [\"127.0.0.2\"], \"schedule\": \"never\", "    \
+    "\"stack\": \"" site HERE "/cn=TCP\""
 #define BOX(s) "{\"addresses\": [\"C=GB; A= ; P=P; S=" s "\"]}"
 
 /* What an object may be; NULL: it is removed. */
@@ -29,7 +31,7 @@ static const struct {
     {"/o=A", {"{}", "{\"display-name\": \"A\"}", NULL}},
     {SITE_A, {"{\"gdi\": {\"country\": \"GB\", \"admd\": \" \"}}", "{}", NULL}},
     {SITE_B, {"{\"gdi\": {\"country\": \"FR\", \"admd\": \" \"}}", "{}", NULL}},
-    {SITE_A SERVER,
+    {SITE_A HERE,
      {"{\"mta-name\": \"E\"}",
       "{\"mta-name\": \"E\", \"dead-letter-mailbox\": \"" SITE_A "/cn=Recipients/cn=b\"}",
       "{\"mta-name\": \"E\", \"gdi\": {\"country\": \"DE\", \"admd\": \" \"}}", NULL}},
@@ -150,6 +152,48 @@ static void a_change_is_judged_as_the_whole_is(void **state)
     directory_unref(&empty);
 }
 
+static void connectors_are_unchanged_unless_a_change_affects_them(void **state)
+{
+    static const struct {
+        const char *dn, *json;
+        bool is_unchanged;
+    } steps[] = {
+        {SITE_A "/cn=Recipients/cn=a", BOX("a"), true},
+        {SITE_A CONN "x", STACKED(SITE_A) "}", false},
+        {SITE_A "/cn=Recipients/cn=a", BOX("b"), true},
+        {SITE_A CONN "x", STACKED(SITE_A) ", \"keep-order\": true}", false},
+        {SITE_A "/cn=Configuration/cn=D1", "{\"window-size\": 7}", false},
+        {SITE_A "/cn=Configuration/cn=D1", "{\"window-size\": 8}", false},
+        {SITE_A "/cn=Configuration/cn=D1", "null", false},
+        {SITE_A "/cn=Recipients/cn=a", "null", true},
+        {SITE_A CONN "x", "null", false},
+    };
+    struct directory *empty = directory_empty();
+    json_t *objects =
+        json_pack("{s:{}, s:{s:{s:s, s:s}}, s:{s:s}, s:{}}", "/o=A", SITE_A, "gdi", "country", "GB",
+                  "admd", " ", SITE_A HERE, "mta-name", "E", SITE_A HERE "/cn=TCP");
+    struct directory *before = apply(empty, objects, DIRECTORY_REPLACE);
+
+    (void)state;
+    assert_non_null(before);
+    assert_false(directory_is_unchanged(NULL, before, 1u << CONF_CONNECTOR));
+    for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+        json_t *change =
+            json_pack("{s:o}", steps[i].dn, json_loads(steps[i].json, JSON_DECODE_ANY, NULL));
+        struct directory *after = apply(before, change, DIRECTORY_MERGE);
+
+        assert_non_null(after);
+        assert_int_equal(directory_is_unchanged(before, after, 1u << CONF_CONNECTOR),
+                         steps[i].is_unchanged);
+        json_decref(change);
+        directory_unref(&before);
+        before = after;
+    }
+    json_decref(objects);
+    directory_unref(&before);
+    directory_unref(&empty);
+}
+
 static void addresses_are_found(void **state)
 {
     struct directory *empty = directory_empty();
@@ -195,6 +239,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_change_is_judged_as_the_whole_is),
+        cmocka_unit_test(connectors_are_unchanged_unless_a_change_affects_them),
         cmocka_unit_test(addresses_are_found),
     };
 

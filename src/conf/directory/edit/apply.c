@@ -2,6 +2,7 @@
 /* Applies changes to a snapshot of the directory, which gives a new snapshot. */
 #include "base/json.h"
 #include "conf/directory/edit/steps.h"
+#include "conf/directory/unchanged.h"
 #include "conf/schema/upgrade.h"
 #include "text/utf8.h"
 
@@ -298,6 +299,8 @@ static int apply(struct run run, const struct conf_document *document, struct di
 
 static bool lacks_local_addresses(const struct run *run, const struct directory *after)
 {
+    if (directory_is_unchanged(run->b.from, after, 1u << CONF_CONNECTOR))
+        return false;
     for (const struct conf_object *o = NULL; (o = directory_next(after, CONF_CONNECTOR, o));) {
         if (conf_default_local_address(run->b.from, after, o->dn, run->mode))
             return true;

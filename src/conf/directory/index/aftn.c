@@ -346,18 +346,14 @@ static bool is_in_amhs(const struct conf_object *site_or_server)
 
 bool conf_has_air_traffic(const struct directory *directory)
 {
-    const unsigned aviation =
-        CONF_AIR_GATEWAY_CLASSES | 1u << CONF_AFTN_TABLES | 1u << CONF_AFTN_USER;
+    const unsigned aviation = CONF_AIR_GATEWAY_CLASSES | 1u << CONF_AFTN_TABLES |
+                              1u << CONF_AFTN_USER | CONF_MARK_AIR_TRAFFIC;
     const struct conf_object *o = NULL;
 
     if (directory_next_of(directory, aviation, NULL))
         return true;
     while ((o = directory_next_of(directory, 1u << CONF_SITE | 1u << CONF_SERVER, o))) {
         if (is_in_amhs(o))
-            return true;
-    }
-    while ((o = directory_next(directory, CONF_CONNECTOR, o))) {
-        if (conf_aftn_is_air_traffic(o->json))
             return true;
     }
     return false;

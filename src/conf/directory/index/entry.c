@@ -125,5 +125,7 @@ struct entry *conf_entry_new(const struct conf_object *like, json_t *json)
         entry->marks |= CONF_MARK_SERVED;
     if (class_->id == CONF_MAILBOX && conf_enum(&entry->object, "access") != CONF_ACCESS_NONE)
         entry->marks |= CONF_MARK_ACCESS;
+    if (class_->id == CONF_CONNECTOR && conf_aftn_is_air_traffic(json))
+        entry->marks |= CONF_MARK_AIR_TRAFFIC;
     return entry;
 }

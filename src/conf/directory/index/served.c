@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/index.h"
+#include "conf/directory/unchanged.h"
 #include "route/route.h"
 
 const struct side_program *conf_served_by(const struct conf_object *object)
@@ -109,6 +110,28 @@ static const char *routed_connector(const struct directory *directory,
     if (routes.count > defaults.count || leads_to_a_server(directory, o))
         return o->dn;
     return NULL;
+}
+
+bool conf_implied_connector_may_differ(const struct directory *before,
+                                       const struct directory *after,
+                                       const struct conf_object *gateway)
+{
+    const struct conf_object *old = directory_find(before, gateway->dn);
+    struct or_address old_sample, sample;
+    struct arena arena;
+    bool is_same;
+
+    if (!directory_is_unchanged(before, after, CONF_TRANSFER_CLASSES))
+        return true;
+    if (gateway->class_->id != CONF_GATEWAY)
+        return false;
+    /* An alias or a mapping can change the address that routed_connector() routes. */
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    is_same = conf_gateway_sample_address(before, old, &arena, &old_sample) == X4_OK &&
+              conf_gateway_sample_address(after, gateway, &arena, &sample) == X4_OK &&
+              or_address_equal(&old_sample, &sample);
+    arena_free(&arena);
+    return !is_same;
 }
 
 /* Stored configurations rely on this rule, so it must not change. */

@@ -31,6 +31,11 @@ const struct conf_object *conf_gateway_behind(const struct directory *directory,
 /* Returns true if this server reaches the gateway only through another MTA in the configuration. */
 bool conf_gateway_is_elsewhere(const struct directory *directory, const struct conf_object *gateway,
                                const struct conf_object *server);
+/* Returns false if conf_implied_connector() is certain to give the same result in both snapshots.
+ * The gateway belongs to `after`, and must have the same attributes in `before`. */
+bool conf_implied_connector_may_differ(const struct directory *before,
+                                       const struct directory *after,
+                                       const struct conf_object *gateway);
 /* Infers the gateway's connector from routes or names, and returns its DN or NULL. */
 const char *conf_implied_connector(const struct directory *directory,
                                    const struct conf_object *gateway);
