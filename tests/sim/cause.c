@@ -287,6 +287,19 @@ static bool is_copy_like_a_loop(const struct sim_world *w, const struct sim_note
     return has_come_twice(w, g) && g->speaks_1984 && sim_has_second_copy(w, g->id);
 }
 
+/* Without its trace, the author's MTA cannot tell a converted letter from a forgery. */
+static bool has_come_home_converted(const struct sim_world *w, const struct sim_note *g)
+{
+    if (g->reason != MTS_RESTRICTED_DELIVERY || !has_come_twice(w, g) || !has_made_detour(w, g))
+        return false;
+    SIM_NOTES(n, w)
+    {
+        if (n->seen == SIM_CONVERTED && n->id == g->id && n->node != g->node)
+            return true;
+    }
+    return false;
+}
+
 /* SIM_EXCUSES: it has none. */
 static enum sim_excuse cause_of(const struct sim_world *w, const struct sim_letter *l,
                                 const struct sim_note *g)
@@ -308,6 +321,7 @@ static enum sim_excuse cause_of(const struct sim_world *w, const struct sim_lett
         if (has_come_twice(w, g) && has_made_detour(w, g))
             return SIM_X_DETOUR;
         return is_copy_like_a_loop(w, g) ? SIM_X_COPY_LIKE_A_LOOP : SIM_EXCUSES;
+    case MTS_NO_DIAGNOSTIC: return has_come_home_converted(w, g) ? SIM_X_DETOUR : SIM_EXCUSES;
     default: return SIM_EXCUSES;
     }
 }
