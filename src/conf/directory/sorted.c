@@ -56,6 +56,7 @@ static void add_page(struct set_builder *m, struct sorted_page *page)
     assert(page->count > 0);
     m->out->page[m->out->page_count++] = page;
     m->out->count += page->count;
+    m->out->marks |= page->marks;
 }
 
 static void make_page(struct set_builder *m, void **items, size_t count)
@@ -267,6 +268,8 @@ void *sorted_lookup(const struct sorted *set, const void *key,
 /* Skips whole pages if none of their items has one of the marks. */
 void *sorted_skip(const struct sorted *set, struct sorted_at *at, unsigned marks)
 {
+    if (!(set->marks & marks))
+        *at = (struct sorted_at){.page = set->page_count};
     for (; at->page < set->page_count; *at = (struct sorted_at){.page = at->page + 1}) {
         const struct sorted_page *page = set->page[at->page];
 

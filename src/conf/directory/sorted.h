@@ -32,7 +32,8 @@ struct sorted {
     const struct sorted_kind *kind;
     struct sorted_page **page; /* Pages are never empty. */
     size_t page_count;
-    size_t count; /* total number of items */
+    size_t count;   /* total number of items */
+    unsigned marks; /* bitwise OR of the marks of all pages */
 };
 
 struct sorted_change {

@@ -192,11 +192,32 @@ static void a_change_of_one_in_many_touches_few(void **state)
     free(things);
 }
 
+static void a_mark_that_no_item_has_is_skipped_without_reading_pages(void **state)
+{
+    struct thing even = {.key = 2}, odd = {.key = 3};
+    const struct sorted_change both[] = {{.item = &even}, {.item = &odd}};
+    struct sorted empty = {.kind = &kind}, with, without, unreadable;
+    struct sorted_at at = {.page = 0};
+
+    (void)state;
+    assert_int_equal(change(&empty, both, 2, &with), X4_OK);
+    assert_int_equal(change(&with, &(struct sorted_change){&odd, .gone = true}, 1, &without),
+                     X4_OK);
+    unreadable = without;
+    unreadable.page = NULL;
+    assert_null(sorted_skip(&unreadable, &at, BIT));
+    assert_int_equal(at.page, without.page_count);
+    assert_ptr_equal(sorted_skip(&with, &(struct sorted_at){.page = 0}, BIT), &odd);
+    sorted_free(&without);
+    sorted_free(&with);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(changes_do_what_they_would_do_to_an_array),
         cmocka_unit_test(a_change_of_one_in_many_touches_few),
+        cmocka_unit_test(a_mark_that_no_item_has_is_skipped_without_reading_pages),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
