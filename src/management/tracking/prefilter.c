@@ -8,6 +8,7 @@
 #include "management/search/internet.h"
 #include "management/tracking/fields.h"
 #include "management/tracking/renamed_connectors.h"
+#include "management/tracking/skimmed_outcomes.h"
 #include "mta/retain/track.h"
 
 #define ORIGINATOR_LABEL "\"originator\":\""
@@ -31,9 +32,15 @@ static const struct term_traits *traits_of(struct tracking_search *t,
     struct term_traits *traits = &t->term_traits[term->values->index];
 
     if (!traits->is_known)
-        *traits =
-            (struct term_traits){true, can_rule_out(term), search_text_matches(term, "pending"),
-                                 search_text_matches(term, "report-overdue")};
+        *traits = (struct term_traits){
+            .is_known = true,
+            .can_rule_out = can_rule_out(term),
+            .matches_pending = search_text_matches(term, "pending"),
+            .matches_overdue = search_text_matches(term, "report-overdue"),
+            .matches_success = search_text_matches(term, "delivered") ||
+                               search_text_matches(term, "sent") ||
+                               search_text_matches(term, "expanded"),
+        };
     return traits;
 }
 
@@ -71,6 +78,18 @@ static struct slice after_string(struct slice text)
     while (at < text.len && text.p[at] != '"')
         at += text.p[at] == '\\' ? 2 : 1;
     return slice_from(text, at + 1);
+}
+
+/* Returns the JSON string that the label opens, with its closing quotation mark, or nothing. */
+static struct slice string_after(struct slice detail, const char *label)
+{
+    const uint8_t *found = slice_find(detail, slice_str(label));
+    struct slice rest;
+
+    if (!found)
+        return SLICE_NONE;
+    rest = slice_from(detail, (size_t)(found - detail.p) + strlen(label));
+    return slice_sub(rest, 0, rest.len - after_string(rest).len);
 }
 
 /* The excerpt is skipped, because it is in base 64. A record with a clue takes longer, which shows
@@ -148,41 +167,16 @@ static bool may_have_recipient(struct tracking_search *t, const struct filter_te
            may_be_in_refusal(&t->search, clues, &arrival->record, "\"recipients\":[\"");
 }
 
-static bool was_relayed_or_delivered(struct slice quoted_address, struct slice records)
+/* A connector's name is often part of its partner's addresses too, so only these members count. */
+static bool may_have_connector(struct tracking_search *t, const struct filter_term *term,
+                               const struct store_arrival *arrival)
 {
-    while (records.len > 0) {
-        const struct slice record = slice_take_until(&records, '\n');
-        const bool is_done =
-            slice_has_prefix(record, "transfer-out{") || slice_has_prefix(record, "delivered{");
+    const struct slice detail = arrival->record.detail;
+    struct clue *clues = renamed_connectors_clues(t, term);
 
-        if (is_done && slice_find(record, quoted_address))
-            return true;
-    }
-    return false;
-}
-
-/* No record says that a recipient is pending, so this looks for a recipient without a later record.
- */
-static bool may_have_pending_recipient(const struct store_arrival *arrival)
-{
-    const struct slice label = SLICE_LIT("\"recipients\":[");
-    struct slice rest = arrival->record.detail;
-    const uint8_t *found = slice_find(rest, label);
-
-    /* An escaped quotation mark would look like the start of an address. */
-    if (!found || slice_find(arrival->others, SLICE_LIT("\\")))
-        return true;
-    rest = slice_from(rest, (size_t)(found - rest.p) + label.len);
-    while (slice_has_prefix(rest, "\"")) {
-        const struct slice after = after_string(slice_from(rest, 1));
-
-        if (!was_relayed_or_delivered(slice_sub(rest, 0, rest.len - after.len), arrival->others))
-            return true;
-        if (slice_has_prefix(after, "]"))
-            return false;
-        rest = slice_from(after, strlen(","));
-    }
-    return true;
+    return must_be_loaded(arrival) || clues_may_be_in(clues, arrival->others) ||
+           clues_may_be_in(clues, string_after(detail, "\"from\":\"")) ||
+           clues_may_be_in(clues, string_after(detail, "\"connector\":\""));
 }
 
 static bool may_have_outcome(struct tracking_search *t, const struct filter_term *term,
@@ -192,12 +186,15 @@ static bool may_have_outcome(struct tracking_search *t, const struct filter_term
     struct clue *clues = clues_of_outcome(t, term);
 
     /* These clues are our own keywords, which are never escaped. */
-    if (must_be_loaded(arrival) || clues_are_in(clues, arrival->record.action) ||
-        clues_are_in(clues, arrival->others))
+    if (must_be_loaded(arrival) || clues_are_in(clues, arrival->record.action))
         return true;
     if (traits->matches_overdue && track_requests_report(&arrival->record))
         return true;
-    return traits->matches_pending && may_have_pending_recipient(arrival);
+    /* Every local list is a clue, but most have reached all their members. */
+    if (clues_are_in(clues, arrival->others))
+        return traits->matches_success || !skim_outcomes(arrival).has_only_succeeded;
+    /* No record says that a recipient is pending. */
+    return traits->matches_pending && !skim_outcomes(arrival).are_all_served;
 }
 
 static bool may_have_subject(struct search *s, const struct filter_term *term,
@@ -263,7 +260,7 @@ static bool may_match(struct tracking_search *t, const struct filter_term *term,
     case FILED: return may_be_in_arrival(t, clues_of_text(s, term), arrival->record.detail);
     case FROM: return may_have_originator(t, term, arrival);
     case TO: return may_have_recipient(t, term, arrival);
-    case CONNECTOR: return may_be_in_any_record(t, renamed_connectors_clues(t, term), arrival);
+    case CONNECTOR: return may_have_connector(t, term, arrival);
     case OUTCOME: return may_have_outcome(t, term, arrival);
     case SUBJECT: return may_have_subject(s, term, &arrival->record);
     case FILTER_ANY_FIELD: return may_have_bare_word(t, term, arrival);

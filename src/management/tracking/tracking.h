@@ -47,7 +47,7 @@ struct tracking_search {
     struct clue *term_clues[FILTER_VALUES_MAX]; /* of terms for an outcome or a connector */
     struct term_traits {
         bool is_known; /* prefilter.c has set the other members */
-        bool can_rule_out, matches_pending, matches_overdue;
+        bool can_rule_out, matches_pending, matches_overdue, matches_success;
     } term_traits[FILTER_VALUES_MAX];
     json_t *connector_histories; /* for renamed_connectors.c */
 

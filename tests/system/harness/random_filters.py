@@ -73,11 +73,18 @@ def compare_texts(api, draw, path, count, typed):
     return selective
 
 
-def compare_with_negation(api, path, terms):
+def compare_with_negation(api, path, terms, among=''):
     """Negated terms have no fast path, and select exactly the other rows."""
-    everything = sorted(names(found(api, path, '')))
+    everything = sorted(names(found(api, path, among)))
     for term in terms:
-        assert sorted(names(found(api, path, term) + found(api, path, f'-{term}'))) == everything, term
+        rows = found(api, path, f'{among} {term}') + found(api, path, f'{among} -{term}')
+        assert sorted(names(rows)) == everything, (among, term)
+
+
+def compare_outcomes(api, among=''):
+    outcomes = ('pending held sent delivered expanded member-failed not-delivered refused returned deleted '
+                'cancelled dead-letter redirected report-overdue bounced').split()
+    compare_with_negation(api, '/v1/track/search', [f'outcome:{word}' for word in outcomes], among)
 
 
 def compare(mta, seed, count, typed=()):
@@ -85,10 +92,8 @@ def compare(mta, seed, count, typed=()):
     api, draw = Api(mta), random.Random(seed)
     for path in reversed(TEXT_FIELDS):  # Each search of subjects adds an event.
         assert compare_texts(api, draw, path, count, list(typed)) > 0
-    outcomes = ('pending held sent delivered expanded not-delivered refused returned deleted cancelled '
-                'dead-letter redirected report-overdue bounced').split()
-    compare_with_negation(api, '/v1/track/search', [
-        *(f'outcome:{word}' for word in outcomes), 'priority:normal', 'priority:urgent', 'kind:probe'])
+    compare_outcomes(api)
+    compare_with_negation(api, '/v1/track/search', ['priority:normal', 'priority:urgent', 'kind:probe'])
     addresses = texts_of(found(api, '/v1/archive', ''), 'originator|to')
     compare_with_negation(api, '/v1/archive', [
         f'{draw.choice(["from", "to"])}:{respell(draw, draw.choice([*addresses, *typed]))}'

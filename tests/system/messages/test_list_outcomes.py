@@ -5,6 +5,8 @@ console's pages."""
 import contextlib
 import json
 
+from harness import random_filters
+from harness.api import Api
 from harness.application import Application
 from harness.console import Console, trust
 from harness.drop import Drop, edifact
@@ -118,6 +120,38 @@ def test_all_programs_summarise_lists_alike(world):
         for text in 'to:gone3 outcome:not-delivered', 'when:bounced':
             found = site.mta.ctl('track', '--filter', f'from:ann {text}')['messages']
             assert {m['outcome'] for m in found} == {'member-failed', 'not-delivered'}, text
+
+
+def test_a_search_by_outcome_finds_the_same_lists_as_without_its_prefilter(world):
+    def address(name):
+        return (paris if name.isupper() else london).place.user(name.lower())
+
+    def compare():
+        for mta in london, paris:
+            for among in '', 'to:S=bob', 'to:S=empty', 'to:S=sound':
+                random_filters.compare_outcomes(Api(mta), among)
+
+    london, paris = world.pair()
+    lists = LISTS | {'empty': [], 'with-empty': ['cy', 'empty'], 'nested': ['sound', 'far'],
+                     'overlapping': ['cy', 'sound'], 'ping': ['pong'], 'pong': ['ping'],
+                     'with-forwarder': ['cy', 'forwarder'], 'far-forwarder': ['FORWARDER']}
+    london.ctl('add', 'mailbox', 'cy', '--address', address('cy'))
+    for mta, name in (london, 'forwarder'), (paris, 'FORWARDER'):
+        mta.ctl('add', 'mailbox', 'forwarder', '--address', address(name), f'deputy={address("BOB")}')
+    for name, members in lists.items():
+        options = [word for member in members for word in ('--member', address(member))]
+        (paris if name.isupper() else london).ctl('add', 'list', name.lower(), '--address', address(name),
+                                                  *options)
+    london.ctl('connector', 'pause', 'to paris')
+    for name in lists:
+        for report in 'delivery', 'non-delivery':
+            london.send('ann', [address(name)], name, 'text', '--report', report)
+    london.send('ann', [address('sound'), address('FORWARDER')], 'both', 'text', '--report', 'delivery')
+    wait_for(lambda: all('to paris' in item['connector'] for item in london.queue()), 'local deliveries')
+    compare()
+    london.ctl('connector', 'resume', 'to paris')
+    wait_for(lambda: not any(mta.queue() for mta in (london, paris, london)), 'empty queues')
+    compare()
 
 
 def test_x400drop_follows_the_queue_without_reports(world):
