@@ -47,7 +47,8 @@ struct search_progress {
 
     bool undecided; /* The term that is being tested needs more of the row. */
     bool is_full;   /* A row has matched for which the page has no space. */
-    size_t work;    /* of the pass */
+    bool has_database;
+    size_t work; /* of the pass */
     struct buf damage;
 
     void (*ended)(void *ctx, int error); /* of search_run() */
@@ -185,9 +186,19 @@ const char *search_keep_string(struct search *s, json_t *string, struct arena *a
     return kept;
 }
 
+/* One match beyond the end of the page shows that there is a next page. A page's first scan expects
+ * all its rows to match, because the next page would have to scan any surplus rows again. With a
+ * database, the round trips of a second scan would cost more than that. */
+static bool has_enough_rows(const struct search *s)
+{
+    const struct search_progress *p = s->progress;
+    const bool expects_all = p->work == 0 && !p->has_database;
+
+    return (expects_all ? (int64_t)p->count : p->certain) > s->rows_left;
+}
+
 /* The position of a kept row moves on over the rows that the scan skips after it, because a source
- * may have merged those into it. The scan stops one match beyond the end of the page, which shows
- * that there is a next page. */
+ * may have merged those into it. */
 bool search_take(struct search *s, int64_t position, void *kept)
 {
     struct search_progress *p = s->progress;
@@ -199,8 +210,8 @@ bool search_take(struct search *s, int64_t position, void *kept)
         p->positions[p->count - 1] = position;
     p->scanned = position;
     s->work += SEARCH_WORK_OF_A_ROW;
-    s->scan_has_more = s->error || s->work >= SEARCH_BATCH_WORK || p->count == ROWS_AT_ONCE ||
-                       p->certain > s->rows_left;
+    s->scan_has_more =
+        s->error || s->work >= SEARCH_BATCH_WORK || p->count == ROWS_AT_ONCE || has_enough_rows(s);
     return !s->scan_has_more;
 }
 
@@ -526,8 +537,8 @@ void *search_new(struct control *c, const struct search_source *source, const ch
                          .opening = "{\"items\":[",
                          .progress = (void *)((char *)s + source->size)};
     s->directory = task_directory(s);
-    s->work_limit =
-        store_is_shared(control_store(c)) ? WORK_MOST_WITH_A_DATABASE : SEARCH_BATCH_WORK;
+    s->progress->has_database = store_is_shared(control_store(c));
+    s->work_limit = s->progress->has_database ? WORK_MOST_WITH_A_DATABASE : SEARCH_BATCH_WORK;
     arena_init(&s->batch, CONTROL_ARENA);
     arena_init(&s->mapping, CONTROL_ARENA);
     buf_init(&s->text, CONTROL_ARENA);

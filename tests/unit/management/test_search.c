@@ -60,6 +60,7 @@ int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *w
 int __wrap_store_scan_tracks(struct store *store, const struct store_tracks_wanted *wanted,
                              store_tracks_fn *each, void *ctx)
 {
+    rows_loaded += wanted->count;
     return ++loads == failing_load ? X4_EAGAIN : __real_store_scan_tracks(store, wanted, each, ctx);
 }
 
@@ -531,6 +532,18 @@ static void a_page_is_loaded_at_once(void **state)
     }
 }
 
+static void a_page_scans_no_rows_for_later_pages(void **state)
+{
+    enum { LIMIT = 10 };
+
+    (void)state;
+    submit_many(MANY);
+    assert_int_equal(
+        json_array_size(json_object_get(page(TRACKING, "outcome:pending", 0, LIMIT), "items")),
+        LIMIT);
+    assert_int_equal(rows_loaded, LIMIT + 1);
+}
+
 static void the_archive_reads_a_message_once_for_all_its_entries(void **state)
 {
     (void)state;
@@ -668,6 +681,7 @@ int main(void)
         T(a_message_to_thousands_is_on_one_page_only),
         T(an_item_leaves_while_it_is_tested),
         T(a_page_is_loaded_at_once),
+        T(a_page_scans_no_rows_for_later_pages),
         T(the_archive_reads_a_message_once_for_all_its_entries),
         T(the_other_entries_of_a_message_outlast_one_that_is_deleted),
         T(what_a_database_has_sent_is_not_read_again),
