@@ -70,6 +70,19 @@ static struct amhs_mapped to_or(const char *letters)
     return m;
 }
 
+static bool may_map(const char *text)
+{
+    const struct or_address address = parsed(text);
+    struct buf key;
+    bool may;
+
+    buf_init(&key, SIZE_MAX);
+    assert_int_equal(or_address_key(&address, &key), X4_OK);
+    may = amhs_may_map_key(tables, buf_view(&key));
+    buf_free(&key);
+    return may;
+}
+
 /* Returns the letters, or "". A "?" follows them if the mapping is not symmetric. */
 static const char *to_letters(const char *text)
 {
@@ -78,6 +91,8 @@ static const char *to_letters(const char *text)
     const int error = amhs_to_letters(tables, &address, &m);
 
     assert_int_equal(error, *m.letters ? X4_OK : X4_ENOTFOUND);
+    if (!error)
+        assert_true(may_map(text));
     return TEXT("%s%s", m.letters, m.is_asymmetric ? "?" : "");
 }
 
@@ -107,6 +122,17 @@ static void the_most_exact_domain_wins(void **state)
     assert_int_equal(to_or("CAAAFTAA").rule, AMHS_UNMAPPED);
     assert_int_equal(to_or("BAAAFTA").rule, AMHS_UNMAPPED);
     assert_int_equal(to_or("BAAAFTA1").rule, AMHS_UNMAPPED);
+}
+
+static void the_key_rules_out_ordinary_addresses(void **state)
+{
+    (void)state;
+    ADD(AMHS_USERS, "BAAAFTAA;/S=Tower/O=Acme/PRMD=ACME/ADMD= /C=GB/");
+    amhs_tables_seal(tables);
+    assert_string_equal(to_letters("S=TOWER; O=Acme; P=ACME; A= ; C=GB"), "BAAAFTAA");
+    assert_string_equal(to_letters("DDA:Common=BBBBFTAA; OU1=BBBB; O=B; P=B" ICAO), "BBBBFTAA?");
+    assert_false(may_map("S=Clerk; O=Acme; P=ACME; A= ; C=GB"));
+    assert_false(may_map("CN=Pat Clerk; OU1=Accounts; O=Acme; P=ACME; A= ; C=GB"));
 }
 
 static void caas_takes_the_most_exact_location_of_its_own_domain(void **state)
@@ -433,6 +459,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(the_most_exact_domain_wins),
+        TEST(the_key_rules_out_ordinary_addresses),
         TEST(caas_takes_the_most_exact_location_of_its_own_domain),
         TEST(only_the_exact_attributes_of_a_scheme_have_letters),
         TEST(own_users_come_before_users_and_those_before_domains),

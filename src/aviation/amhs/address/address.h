@@ -71,6 +71,9 @@ int amhs_to_or(const struct amhs_tables *tables, struct slice letters, struct ar
                struct amhs_mapped *out);
 int amhs_to_letters(const struct amhs_tables *tables, const struct or_address *address,
                     struct amhs_mapped *out);
+/* Returns false if amhs_to_letters() certainly cannot map the address with this or_address_key().
+ * This takes a small part of the time that parsing the address would. */
+bool amhs_may_map_key(const struct amhs_tables *tables, struct slice key);
 
 /* Implements the or_user_letters() callback for sealed tables. The result is valid until the next
  * call on the same thread. */

@@ -314,6 +314,30 @@ int amhs_to_letters(const struct amhs_tables *tables, const struct or_address *a
     return error;
 }
 
+/* Tests one necessary condition of each scheme; see read_scheme(). A key is in lower case. */
+static bool may_be_of_scheme(struct slice key)
+{
+    while (key.len > 0) {
+        const struct slice item = slice_take_until(&key, ';');
+
+        if (slice_eq(item, SLICE_LIT("o=aftn")))
+            return true;
+        if (slice_has_prefix(item, "cn=") && amhs_is_aftn_address(slice_from(item, strlen("cn="))))
+            return true;
+    }
+    return false;
+}
+
+bool amhs_may_map_key(const struct amhs_tables *tables, struct slice key)
+{
+    const struct amhs_row *user;
+
+    if (may_be_of_scheme(key))
+        return true;
+    return tables && (amhs_find_address(tables, AMHS_OWN_USERS, key, &user) != X4_ENOTFOUND ||
+                      amhs_find_address(tables, AMHS_USERS, key, &user) != X4_ENOTFOUND);
+}
+
 const char *amhs_user_letters(void *tables, const char *address)
 {
     static thread_local struct amhs_mapped mapped;

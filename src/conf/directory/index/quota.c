@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "conf/directory/index/aftn.h"
+#include "conf/directory/index/index.h"
 #include "conf/directory/index/parties.h"
 #include "conf/directory/index/served.h"
 #include "conf/schema/values.h"
@@ -45,15 +46,21 @@ static bool is_aftn_station(const struct directory *directory, const char *text,
     return slice_eq_nocase(address.standard.administration_domain_name.value, SLICE_LIT("ICAO"));
 }
 
+/* This runs for each member of a list, so an address is parsed only if its stored key leaves a
+ * doubt. */
 static bool has_aftn_address(const struct directory *directory, const struct conf_object *recipient)
 {
+    const struct key_list *addresses = conf_entry_of(recipient)->addresses;
+    char key[2 * LIMIT_ORADDR_TEXT + 1];
     struct arena arena;
-    const char *address;
     bool found = false;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    for (size_t i = 0; !found && (address = conf_item(recipient, "addresses", i)); i++)
-        found = is_aftn_station(directory, address, &arena);
+    for (size_t i = 0; !found && addresses && i < addresses->count; i++) {
+        conf_plain_key(addresses->keys[i].text, key, sizeof(key));
+        found = amhs_may_map_key(conf_aftn_tables_now(directory), slice_str(key)) &&
+                is_aftn_station(directory, conf_item(recipient, "addresses", i), &arena);
+    }
     arena_free(&arena);
     return found;
 }
