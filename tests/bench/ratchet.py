@@ -33,14 +33,18 @@ STOPPED_CLOCK = pathlib.Path(__file__).with_name('stopped_clock.c')
 # over the last release. Reset all values to 0.03 after the next release.
 ALLOWED_GROWTH = {'relay-1KiB': 0.03, 'relay-1MiB': 0.03, 'import': 0.03, 'start': 0.03,
                   'quota': -0.75, 'display-name': -0.55, 'leave': -0.55, 'tracking-search': -0.15,
-                  'eml': -0.2, 'change': -0.93}
+                  'eml': -0.2, 'change': -0.93, 'list-quota': -0.52, 'outcome-search': -0.54,
+                  'connector-search': -0.75}
 RELAYED = {KIB: 150, MIB: 6}  # messages of each size
 QUEUED, MAILBOXES = 30000, 500
 PEOPLE, TRACKED, STORED, TEXT_LINES = 5000, 1000, 1000, 3000  # of the site that has been in use
 CONNECTORS = 500  # while a mailbox is changed
+MEMBERS, TO_LIST, PENDING = 100, 10, 500  # of the site with a list
 PORTION = 32 * KIB
 # Callgrind would count "rep movsb" once for each octet, and copies would then outweigh all else.
 TUNABLES = ':'.join(f'glibc.cpu.x86_rep_{name}_threshold={measure.GIB}' for name in ('movsb', 'stosb'))
+
+Jobs = dict[str, tuple[Callable[[str], object], str, str]]
 
 
 class Counted:
@@ -154,10 +158,22 @@ def count_change(daemon: Counted) -> int:
     return daemon.count('change')
 
 
-def count_used_site(relay: x400.Relay, build: pathlib.Path) -> Iterator[tuple[str, int]]:
-    """Jobs whose cost could grow with the site. Each has run once before, to prepare its statements."""
-    import search  # The harness looks for the programs when it is imported.
+def count_jobs(relay: x400.Relay, build: pathlib.Path, jobs: Jobs) -> Iterator[tuple[str, int]]:
+    """Each job runs with its first argument to prepare its statements, and is counted with its second."""
     from harness.mta import wait_for
+    with contextlib.ExitStack() as stack:
+        daemon = Counted(relay, build, stack)
+        wait_for(relay.mta.answers, 'x400d answers', x400.TIMEOUT, every=0.2)
+        for name, (job, first, counted) in jobs.items():
+            job(first)
+            daemon.count()
+            job(counted)
+            yield name, daemon.count(name)
+
+
+def count_used_site(relay: x400.Relay, build: pathlib.Path) -> Iterator[tuple[str, int]]:
+    """Jobs whose cost could grow with the site."""
+    import search  # The harness looks for the programs when it is imported.
     mta, here = relay.mta, relay.mta.place
     with relay:
         search.fill(relay, TRACKED, random.Random(1))
@@ -169,21 +185,40 @@ def count_used_site(relay: x400.Relay, build: pathlib.Path) -> Iterator[tuple[st
         short, long = (entry['id'] for entry in mta.messages('ann'))
         mta.ctl('set', here.server, 'default-size-quota=2G')
         mta.stop()
-    jobs: dict[str, tuple[Callable[[str], object], str, str]] = {
+    jobs: Jobs = {
         'quota': (lambda to: relay.load(*relay.sending(1), '--recipient', here.user(to)), 'ann', 'bob'),
         'display-name': (lambda to: mta.send('ann', [to]), 'Pat Clerk1', 'Pat Clerk2'),
         'leave': (lambda who: mta.ctl('leave', who, '--keep-mail'), 'user3', 'user4'),
         'tracking-search': (lambda term: search.search(relay, '/v1/track/search', term),
                             'subject:urgently', 'Zimmer'),
         'eml': (lambda entry: mta.look(f'/v1/mailboxes{here.mailbox("ann")}/{entry}/eml'), short, long)}
-    with contextlib.ExitStack() as stack:
-        daemon = Counted(relay, build, stack)
-        wait_for(mta.answers, 'x400d answers', x400.TIMEOUT, every=0.2)
-        for name, (job, first, counted) in jobs.items():
-            job(first)
-            daemon.count()
-            job(counted)
-            yield name, daemon.count(name)
+    yield from count_jobs(relay, build, jobs)
+
+
+def count_site_with_list(relay: x400.Relay, build: pathlib.Path) -> Iterator[tuple[str, int]]:
+    """The queued messages have the name of the connector "to side" in their recipient's address."""
+    import search
+    mta, here = relay.mta, relay.mta.place
+
+    def send(to: str, count: int = 1) -> None:
+        relay.load(*relay.sending(count), '--recipient', to)
+
+    def track(term: str) -> None:
+        search.search(relay, '/v1/track/search', term)
+
+    with relay:
+        search.fill(relay, TRACKED, random.Random(1))
+        members = ''.join(f',user{n},Pat,Clerk{n},team\n' for n in range(MEMBERS))
+        sheet = f'class,login,given name,surname,member of\nlist,team\n{members}'
+        mta.ctl('import', '-', text_input=sheet.encode())
+        send(here.user('team'), TO_LIST)
+        mta.ctl('connector', 'pause', here.connector(relay.side))
+        send(relay.side.user('bob'), PENDING)
+        mta.ctl('set', here.server, 'default-size-quota=2G')
+        mta.stop()
+    yield from count_jobs(relay, build, {'outcome-search': (track, 'outcome:bounced', 'outcome:pending'),
+                                         'connector-search': (track, 'Zimmer', 'connector:side'),
+                                         'list-quota': (send, here.user('team'), here.user('team'))})
 
 
 def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path) -> Iterator[tuple[str, int]]:
@@ -203,6 +238,9 @@ def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path)
             raise RuntimeError('x400d does not call the sink')
         yield 'start', daemon.count('start')
     yield from count_used_site(used, build)
+    with_list = x400.Relay(clients, scratch / 'list')
+    with_list.daemon = used.daemon
+    yield from count_site_with_list(with_list, build)
 
 
 def compiler(build: pathlib.Path) -> str:
