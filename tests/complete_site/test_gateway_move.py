@@ -39,7 +39,7 @@ def for_each_gateway(script):
 
 def are_gateways_served(host):
     """x400d accepts their status reports only when those from a dead host are overdue."""
-    gateways = (host.get('/v1/gateways') or {'items': []})['items']
+    gateways = host.get('/v1/gateways') or []
     return {(gateway.get('source'), gateway.get('node')) for gateway in gateways} == {('told', host.name)}
 
 
