@@ -7,6 +7,7 @@
 
 #include "conf/document/compact_json.h"
 #include "mta/config/next_hop.h"
+#include "mta/core/clock.h"
 #include "mts/content_type.h"
 #include "mts/label.h"
 #include "mts/report_match.h"
@@ -65,11 +66,13 @@ size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX])
                        slice_sub(digits, 0, (size_t)(end - digits.p)), to);
 }
 
+/* The guard must see each time with which mail is stamped. Otherwise the records from a clock that
+ * was briefly behind would expire early. */
 static void put_record(struct mta *mta, struct store_txn *txn, const struct mta_tracked *t,
                        json_t *detail)
 {
     struct store_track track = {
-        .time_ms = mta_wall(mta),
+        .time_ms = mta_clock(mta)->last.wall_ms,
         .mts_id = slice_str(t->mts_id ? t->mts_id : ""),
         .action = slice_str(t->action),
     };
