@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Compares the recipients that a message's records name with those that have been served
- * (skimmed_outcomes.h). This must agree with tracked_message.c and shown_summary.c. */
+/* Lets a search for failed or pending mail skip a message that has reached all its recipients,
+ * without parsing its tracking records. The result must agree with tracked_message.c and
+ * shown_summary.c. */
 #include "management/tracking/skimmed_outcomes.h"
 
 #include "base/buf.h"
