@@ -278,7 +278,7 @@ EVENT(CONTENTS_CUT, 20102, ERROR, INTERNAL,
       "the content file in {store} is truncated: {count} messages are incomplete and will not be sent or shown",
       "Stop x400d and restore an intact backup, or continue without these messages. To list them, run: x400d --check")
 EVENT(INQUIRY, 20103, WARNING, ADMIN,
-      "started with --inquiry: no mail is received, sent, delivered or expired",
+      "started with --inquiry: the store is only read, and no mail is received or sent",
       "If this is the production store, restart x400d without --inquiry.")
 EVENT(WAL_LOST, 20104, ERROR, INTERNAL,
       "the write-ahead log of {store} is damaged or truncated at byte {offset}: at least the last {count} commits are lost, including any mail accepted in them; {detail}",

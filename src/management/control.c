@@ -66,7 +66,7 @@ struct control *control_new(const struct control_params *params)
     c->dead_letters = dead_letters_new(c);
     c->late_deliveries = late_deliveries_new(c);
     if (!c->recorder || !c->late_deliveries || !c->statistics || !c->disk_usage ||
-        !c->dead_letters || (store_is_shared(control_store(c)) && !join(c)))
+        !c->dead_letters || (mta_node_ops(params->mta)->shares_queues && !join(c)))
         control_free(&c);
     return c;
 }

@@ -66,6 +66,12 @@ static struct mta *allocate(const struct mta_params *params)
 
 static const struct mta_queue_ops deferred_ops = {.kick = mta_run_batch};
 
+/* An inquiry only reads, so it loads all queues as a single node does. */
+static bool is_cluster_member(const struct mta_params *params)
+{
+    return store_is_shared(params->store) && !params->inquiry;
+}
+
 int mta_new(const struct mta_params *params, struct mta **out)
 {
     struct mta *mta = allocate(params);
@@ -99,7 +105,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->accept->refresh = mta_refresh_new(mta);
     mta->works->lanes = mta_lookup_lanes_new(mta);
     if (mta_queues_init(mta) == X4_OK && mta->store_name && mta->housekeeping &&
-        mta->batch->timer && (!store_is_shared(mta->store) || mta_cluster_new(mta) == X4_OK)) {
+        mta->batch->timer && (!is_cluster_member(params) || mta_cluster_new(mta) == X4_OK)) {
         mta->deferred = mta_queue_of(mta, DEFERRED_QUEUE);
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }

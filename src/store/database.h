@@ -64,7 +64,6 @@ bool store_reports_as_condition(const struct store *store, int error);
 struct database_params {
     int64_t limit;       /* maximum size of the store in octets, or 0 for no limit */
     bool must_be_unused; /* opening fails with X4_EBUSY if a node is connected */
-    bool is_inquiry;     /* This opening must not make the nodes of another server stop. */
     /* The path of an existing file in which the node records its commit progress, so that the next
      * start can detect lost commits. May be NULL. The string is needed only while opening. */
     const char *history;

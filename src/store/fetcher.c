@@ -81,9 +81,8 @@ int fetcher_open(struct store *store, const struct store_params *params)
 {
     struct fetcher *f = &store->fetcher;
 
-    *f = (struct fetcher){.threaded = params->threaded && !params->read_only,
-                          .wake = params->wake,
-                          .wake_ctx = params->wake_ctx};
+    *f = (struct fetcher){
+        .threaded = params->threaded, .wake = params->wake, .wake_ctx = params->wake_ctx};
     list_init(&f->ended);
     pthread_mutex_init(&f->lock, NULL);
     for (int lane = 0; lane < STORE_FETCH_LANES; lane++) {

@@ -41,7 +41,7 @@ struct store_params {
     const struct store_files *files;
     const struct database_params *database; /* store/database.h; may be NULL */
     bool threaded;
-    bool read_only; /* for tools: takes no lock, all writes fail with X4_EDENIED */
+    bool read_only; /* takes no lock and joins no cluster; all writes fail with X4_EDENIED */
     void (*wake)(
         void *ctx); /* threaded: called on the store's thread: call store_dispatch() soon */
     void *wake_ctx;

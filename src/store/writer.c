@@ -562,8 +562,7 @@ void writer_collect(struct writer *w, struct list *to, struct writer_fault *faul
 
 int writer_start(struct writer *w, struct engine *engine, const struct store_params *params)
 {
-    *w = (struct writer){
-        .engine = engine, .threaded = params->threaded && !params->read_only, .upkeep_due = true};
+    *w = (struct writer){.engine = engine, .threaded = params->threaded, .upkeep_due = true};
     if (w->threaded) {
         w->wake = params->wake;
         w->wake_ctx = params->wake_ctx;

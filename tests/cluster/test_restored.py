@@ -59,11 +59,12 @@ def test_damage_is_found_held_and_can_be_looked_at(database, world, tmp_path):
     peer = world.mta(paris, site(paris, [london])).start()
     lines = "SELECT pid FROM pg_stat_activity WHERE application_name LIKE 'x400d %'"
     wait_for(lambda: not database.sql(lines), 'the server has noticed that no node is left')
+    before = database.rows()
     inquiry.start('--inquiry')
-    assert len(ask(inquiry, 'archive', 'list')) == 3
-    assert database.sql('SELECT COUNT(*) FROM x400.items') == '3' and not peer.entries('bob')
+    assert len(ask(inquiry, 'archive', 'list')) == len(inquiry.queue()) == 3
+    assert database.rows() == before and not peer.entries('bob')
 
-    node.start()  # the inquiry gives way
+    node.start()  # The inquiry is not a node, so it has no queues to hand over.
     wait_for(lambda: database.sql('SELECT array_agg(state) FROM x400.items') == '{1,1}',
              'one is sent, two held')
     inquiry.stop()

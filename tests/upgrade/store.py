@@ -268,15 +268,15 @@ def wait_ready(mta):
 # ---- opening ---------------------------------------------------------------------------------------
 
 @contextlib.contextmanager
-def opened(world, file, copied=False):
-    """(an MTA over a recorded store, backup or dump, what the release said of it), on the day it was made.
-    copied: the store has first been copied into the other engine."""
+def unpacked(world, file):
+    """(a stopped MTA over a recorded store, backup or dump, its database server or None, what the release
+    said of it), on the day it was made."""
     is_dump = file.name == 'database.dump.xz'
     was = recording.read(file.with_name('database.json' if is_dump else 'answers.json'))
     here = Place('london', was['address'], NOWHERE)
     with contextlib.ExitStack() as stack:
         stack.enter_context(clock.set_to(was['made-ms']))
-        mta = trust(world.mta(here, site(here), 'ex1' if is_dump else 'london'))
+        mta, server = trust(world.mta(here, site(here), 'ex1' if is_dump else 'london')), None
         if is_dump:
             server = stack.enter_context(database(world.directory / 'postgresql.log'))
             (mta.directory / 'x400d.dump').write_bytes(recording.octets(file))
@@ -284,6 +284,15 @@ def opened(world, file, copied=False):
             use_database(mta, server)
         else:  # a backup holds the files of the store, the other archive its directory
             recording.unpack(file, mta.store if file.name == 'backup.tar.xz' else mta.directory)
+        yield mta, server, was
+
+
+@contextlib.contextmanager
+def opened(world, file, copied=False):
+    """(a running MTA over a recorded file, what the release said of it).
+    copied: the store has first been copied into the other engine."""
+    with unpacked(world, file) as (mta, server, was), contextlib.ExitStack() as stack:
+        is_dump = server is not None
         if copied:
             original = (use_store(mta, mta.store) if is_dump else
                         use_database(mta, stack.enter_context(database(world.directory / 'postgresql.log'))))

@@ -72,6 +72,27 @@ static bool check_dry_run(struct request *request)
     return false;
 }
 
+static bool is_writing(const struct request *request)
+{
+    const struct api_route *route = request->route;
+
+    if (strcmp(route->method, "GET") == 0)
+        return route->writes;
+    return !route->only_reads && !request_flag(request, "dry-run");
+}
+
+/* The store would refuse the change too, but only after the MTA has acted on it, for example by
+ * connecting to a peer. False after an error reply. */
+static bool check_inquiry(struct request *request)
+{
+    if (!request->reply.admin->params.is_inquiry || !is_writing(request))
+        return true;
+    admin_reply_status(
+        &request->reply, MHD_HTTP_CONFLICT, API_ERROR_INQUIRY,
+        "x400d was started with --inquiry, and only reads its store; nothing was changed");
+    return false;
+}
+
 /* Everything that can be decided by the first line and the headers. */
 static void begin_request(struct request *request, const char *method, const char *path)
 {
@@ -93,8 +114,8 @@ static void begin_request(struct request *request, const char *method, const cha
     else if (!request->route)
         admin_reply_error(reply, X4_ENOTFOUND, "unknown API path; see /v1/openapi.json");
     else if (request_admit(request, request->route->rights, method, path) &&
-             check_dry_run(request) && request->route->body != API_BODY_SUBMISSION &&
-             is_too_long(request))
+             check_dry_run(request) && check_inquiry(request) &&
+             request->route->body != API_BODY_SUBMISSION && is_too_long(request))
         refuse_long(request);
 }
 

@@ -10,6 +10,8 @@
 #define PARAMS(...)     .params = ((const struct api_param[]){__VA_ARGS__, {0}})
 #define OF_CLASS(name)  .class_name = (name)
 #define CONFIRM(reason) .confirm = API_CONFIRM_##reason
+#define ONLY_READS      .only_reads = true
+#define WRITES          .writes = true
 
 const struct api_route api_routes[API_ROUTE_COUNT] = {
 #define ROUTE(method, path, right, body, answer, name, cluster, ...)                               \

@@ -32,7 +32,9 @@
  *             PARAMS({name, type, doc, min, max}, ...)  see struct api_param
  *             OF_CLASS("mailbox")  {dn} must name an object of this class
  *             CONFIRM(reason)      a web console user must re-enter the password; see
- *                                  enum api_confirm */
+ *                                  enum api_confirm
+ *             ONLY_READS, WRITES   only if the method suggests the opposite; x400d --inquiry
+ *                                  refuses the routes that write */
 
 #ifndef EDIT
 #define EDIT ROUTE

@@ -17,6 +17,9 @@
 
 enum { API_MAIL_WAIT_MAX_S = 60 };
 
+/* The member "error" with which x400d --inquiry refuses a request that writes. */
+#define API_ERROR_INQUIRY "inquiry"
+
 /* A parameter in the query of a URL. */
 struct api_param {
     const char *name;
@@ -61,6 +64,8 @@ struct api_route {
     const char *class_name;         /* required class of the {dn} object; NULL: any */
     enum api_confirm confirm;
     bool is_for_applications; /* a MAIL row */
+    bool only_reads;          /* It changes nothing, although its method is not GET. */
+    bool writes;              /* It changes the store, although its method is GET. */
 };
 
 enum {

@@ -48,7 +48,7 @@ static int64_t wall_ms(const struct gateways *all)
 void observations_set(struct gateways *all, enum heard_kind kind, const char *key, json_t *report)
 {
     struct mta *mta = control_mta(all->task.c);
-    struct store_txn *txn = mta_is_inquiry(mta) ? NULL : store_begin(mta_store(mta));
+    struct store_txn *txn = store_begin(mta_store(mta));
 
     if (txn && report)
         mta_note_put(txn, slice_str(topics[kind]), slice_str(key), INT64_MAX, json_incref(report));

@@ -111,10 +111,7 @@ void control_entry_receipt(void *ctx, const struct admin_query *query, struct ad
 {
     const char *dn = control_mailbox_of(query, reply);
 
-    if (dn && mta_is_inquiry(control_mta(ctx)))
-        admin_reply_error(reply, X4_ESTATE,
-                          "x400d was started with --inquiry and does not accept mail");
-    else if (dn)
+    if (dn)
         control_look_up(&(struct lookup){ctx, reply, confirm, query->id, dn, .with_receipt = true});
 }
 

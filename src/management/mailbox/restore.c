@@ -124,8 +124,6 @@ static bool check_record(struct restoration *r)
         task_refuse(r, X4_EINVAL, "invalid EntryRecord: %s", wrong.text);
     else if (r->entry.id <= 0 || r->entry.delivered_ms <= 0 || r->object.arrival_ms < 0)
         task_refuse(r, X4_EINVAL, "invalid EntryRecord: the id and the times must be positive");
-    else if (mta_is_inquiry(control_mta(r->task.c)))
-        task_refuse(r, X4_ESTATE, "x400d was started with --inquiry and does not accept mail");
     else if (is_too_new)
         task_refuse(r, X4_ESTATE, "the entry is newer than this store");
     else if (!fits_on_disk(r))

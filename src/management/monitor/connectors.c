@@ -86,24 +86,11 @@ void control_connector(void *ctx, const struct admin_query *query, struct admin_
         refuse(reply, X4_ENOTFOUND, dn);
 }
 
-/* Refuses a call to a peer if x400d was started with --inquiry, in which mode it moves no mail.
- * Returns true after that error reply. */
-static bool inquiry_refuses(const struct control *c, const char *dn, struct admin_reply *reply)
-{
-    if (!mta_is_inquiry(c->p.mta) || !mta_find_queue(c->p.mta, dn))
-        return false;
-    admin_reply_error(reply, X4_ESTATE,
-                      "%s: x400d was started with --inquiry and does not transfer mail", dn);
-    return true;
-}
-
 static void open_or_close(struct control *c, const char *dn, bool open, struct admin_reply *reply)
 {
-    int error;
+    const int error =
+        open ? connectors_open(c->p.connectors, dn) : connectors_close(c->p.connectors, dn);
 
-    if (open && inquiry_refuses(c, dn, reply))
-        return;
-    error = open ? connectors_open(c->p.connectors, dn) : connectors_close(c->p.connectors, dn);
     if (error == X4_ENOTFOUND)
         refuse(reply, error, dn);
     else if (error == X4_EBUSY)
@@ -208,11 +195,8 @@ void control_collect(void *ctx, const struct admin_query *query, struct admin_re
 {
     const struct control *c = ctx;
     const char *dn = query->object->dn;
-    int error;
+    const int error = connectors_collect(c->p.connectors, dn);
 
-    if (inquiry_refuses(c, dn, reply))
-        return;
-    error = connectors_collect(c->p.connectors, dn);
     if (error == X4_EINVAL)
         admin_reply_error(reply, X4_ESTATE, "%s: collecting mail requires two-way-alternate", dn);
     else if (error == X4_ESTATE)

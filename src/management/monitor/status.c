@@ -105,7 +105,7 @@ static void add_store_faults(const struct control *c, json_t *list)
         add_store_fault(
             c, list,
             json_string(
-                "was opened with --inquiry: no mail is received, sent, delivered or expired"));
+                "was opened with --inquiry: it is only read, and no mail is received or sent"));
     if (audit && audit->has_copy && log_audit_has_copy(audit->files, audit->database))
         json_array_append_new(
             list,

@@ -80,9 +80,6 @@ int queue_command_precheck(const struct control *c, const struct admin_queue_ord
 {
     if (item->place == MTA_PLACE_TAKEN)
         return X4_ESTATE;
-    if (mta_is_inquiry(control_mta(c)) &&
-        (command->action == ADMIN_QUEUE_RELEASE || command->action == ADMIN_QUEUE_RETURN))
-        return X4_EDENIED;
     if (command->action == ADMIN_QUEUE_RELEASE && !command->now && *item->queue->dn != '/' &&
         item->place == MTA_PLACE_WAITING && item->next_ms > mta_wall(control_mta(c)) &&
         item->kind != STORE_QUARANTINE)
@@ -106,7 +103,6 @@ const char *queue_command_refusal(const struct admin_queue_order *command, int e
                                                        "return it to its originator, or delete it";
     case X4_EAGAIN:
         return "the message is scheduled for deferred delivery; specify \"now\" to send it earlier";
-    case X4_EDENIED: return "x400d was started with --inquiry and does not send or deliver mail";
     case X4_EUNSUPP: return "the message is held or scheduled for deferred delivery";
     case X4_EEXIST:
         if (command->action == ADMIN_QUEUE_RELEASE)

@@ -261,11 +261,6 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
     struct submission *s;
     int error = X4_OK;
 
-    if (mta_is_inquiry(c->p.mta)) {
-        admin_reply_error(reply, X4_ESTATE,
-                          "x400d was started with --inquiry and does not accept mail");
-        return NULL;
-    }
     s = task_new_with_timer(c, reply, sizeof(*s), clear, go_on);
     if (!s)
         return NULL;

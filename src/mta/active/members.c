@@ -254,10 +254,6 @@ int mta_members_review(struct mta *mta, const struct store_poll *poll, bool is_c
     c->member_count = count;
     c->newest_epoch = newest;
     c->has_namesake = finds_namesake(mta, poll, own);
-    /* A node that was started for an inquiry sends nothing, so it leaves the queues to any node
-     * that joins later. */
-    if (mta->inquiry && !mta->node.is_draining && newest > c->epoch)
-        mta_node_drain(mta, true);
     if (is_continuous && mta_does_upkeep(mta))
         forget_dead_node(mta, poll);
     return X4_OK;

@@ -172,6 +172,7 @@ static int open_admin(struct daemon *d)
         .wall = wall,
         .wall_ctx = d,
         .threaded = true,
+        .is_inquiry = d->inquiry,
     };
     int error;
 
@@ -181,7 +182,7 @@ static int open_admin(struct daemon *d)
         return daemon_blame_configuration(error);
     LOG_EVENT(d->log, wall(d), EVENT_ADMIN_LISTENING, EV_STR("socket", params.socket));
     control_set_admin(d->control, d->admin);
-    if (store_is_shared(d->store) &&
+    if (mta_node_ops(d->mta)->shares_queues &&
         !(d->forwarding = forwarding_new(d->mta, d->control, d->admin)))
         return X4_ENOMEM;
     d->admin_timer = d->io->ops->timer_new(d->io, admin_ready, d);

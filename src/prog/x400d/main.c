@@ -44,7 +44,7 @@ static const char usage[] =
     "                     restore the store from a backup, and exit unless\n"
     "                     combined with --inquiry\n"
     "      --force        restore even if the backup is incomplete or damaged\n"
-    "      --inquiry      start without receiving, sending or expiring anything\n"
+    "      --inquiry      only read the store: receive, send and change nothing\n"
     "      --copy-from STORE\n"
     "                     copy the store of a stopped MTA into the new store, verify\n"
     "                     the copy, and exit; STORE is a directory or a database URI\n"

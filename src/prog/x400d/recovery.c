@@ -452,6 +452,14 @@ int recovery_check_exists(const struct storage *s)
  * nothing. For a database this is tested later, when it is opened as the user of the daemon. */
 int recovery_prepare_inquiry(struct daemon *d)
 {
+    int error, damage;
+
     d->inquiry = true;
-    return d->storage.engine == &engine_sqlite ? recovery_check_exists(&d->storage) : X4_OK;
+    if (d->storage.engine != &engine_sqlite)
+        return X4_OK;
+    error = recovery_check_exists(&d->storage);
+    /* An inquiry cannot repair the log, so the operator must know that it may show less. */
+    if (!error && !check_log(&d->storage, &damage))
+        fflush(stdout);
+    return error;
 }

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "os/clock/clock.h"
+#include "store/disk/lock.h"
 #include "store/inspect.h"
 #include "store/sqlite/wal_audit.h"
 #include "tls/export.h"
@@ -76,6 +77,8 @@ static void on_fault(void *ctx, int error, const char *text)
     struct daemon *d = ctx;
 
     if (d->store && store_reports_as_condition(d->store, error))
+        return;
+    if (d->inquiry && error == X4_EDENIED) /* The MTA has tried to save its counters or clock. */
         return;
     LOG_EVENT(d->log, clock_wall_ms(),
               error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
@@ -169,26 +172,13 @@ void storage_log_wal_damage(struct daemon *d)
                   EV_INT("offset", audit->damaged_at));
 }
 
-/* Checks that no node uses the database, because a start with --inquiry would be given queues
- * beside the others, and never send their mail. Opening for reading also fails if the database has
- * no tables, which opening for writing would make. */
-static int test_for_inquiry(struct daemon *d)
+/* An inquiry takes no lock and reads the queues only once, so beside a node it would show mail that
+ * has left. For a database, the engine makes this check. */
+static bool is_locked(const struct daemon *d)
 {
-    const struct store_params params = {
-        .engine = d->storage.engine,
-        .directory = conf_str(&d->node, "store"),
-        .database = &(struct database_params){.must_be_unused = true},
-        .read_only = true,
-    };
-    struct store *store;
-    const int error = store_open(&params, &store, d->why, sizeof(d->why));
+    char holder[LOCK_TEXT];
 
-    if (!error)
-        store_close(&store);
-    if (error == X4_EBUSY)
-        snprintf(d->why, sizeof(d->why),
-                 "this database is in use by a node; run --inquiry on a copy");
-    return error;
+    return d->storage.engine == &engine_sqlite && lock_is_held(d->storage.name, holder);
 }
 
 /* With a database the node file names no directory for this file, so we use the one that the
@@ -227,7 +217,7 @@ int storage_open(struct daemon *d)
     struct storage *s = &d->storage;
     const struct database_params database = {
         .limit = conf_int(&d->node, "database-limit") * 1024 * 1024,
-        .is_inquiry = d->inquiry,
+        .must_be_unused = d->inquiry,
         .history = make_history(d, s->history),
         .condition = on_condition,
         .ctx = d,
@@ -238,6 +228,7 @@ int storage_open(struct daemon *d)
         .database = &database,
         .owner = d->name,
         .threaded = true,
+        .read_only = d->inquiry,
         .watch_directory = true,
         .wake = store_wake,
         .wake_ctx = d,
@@ -248,9 +239,11 @@ int storage_open(struct daemon *d)
 
     d->io->on_wake = on_wake;
     d->io->wake_ctx = d;
-    error = d->inquiry && s->engine != &engine_sqlite ? test_for_inquiry(d) : X4_OK;
+    error = d->inquiry && is_locked(d) ? X4_EBUSY : X4_OK;
     if (!error)
         error = store_open(&params, &d->store, d->why, sizeof(d->why));
+    if (error == X4_EBUSY && d->inquiry)
+        snprintf(d->why, sizeof(d->why), "the store is in use by a node; run --inquiry on a copy");
     if (error) {
         tell_not_opened(d, error);
         return error;

@@ -110,7 +110,7 @@ static void init(struct engine_pg *e, const struct store_params *params)
     e->address = strdup(params->directory);
     e->name = strdup(params->owner ? params->owner : "");
     e->read_only = params->read_only;
-    e->threaded = params->threaded && !params->read_only;
+    e->threaded = params->threaded;
     e->wake = params->wake;
     e->wake_ctx = params->wake_ctx;
     if (params->database)
@@ -222,10 +222,8 @@ static int join(struct engine_pg *e, const struct pg_node_run *previous, char *t
 {
     struct pg_connection *conn = &e->writer.conn;
     char cause[ENGINE_TEXT / 2];
-    int rc = e->params.is_inquiry ? pg_begin_inquiry(conn) : X4_OK;
+    int rc = pg_check_last_start(e, conn, previous);
 
-    if (!rc)
-        rc = pg_check_last_start(e, conn, previous);
     rc = with_text(rc ? rc : pg_join(conn, &pg_schema, e->name, &e->base.epoch), conn, text);
     e->writer.tables_checked = !rc;
     if (!rc)
@@ -240,11 +238,8 @@ static int join(struct engine_pg *e, const struct pg_node_run *previous, char *t
     return rc;
 }
 
-/* An inquiry sends no mail, so it has no reason to mark its database as superseded. */
 static int start_scout(struct engine_pg *e)
 {
-    if (e->params.is_inquiry)
-        return X4_OK;
     e->scouted_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     return e->scouted_fd >= 0 && start_thread(e, &e->scout, pg_scout_main) ? X4_OK : X4_ENOMEM;
 }
@@ -273,7 +268,7 @@ static int open_for_writing(struct engine_pg *e, char *text)
     if (!rc)
         rc = with_text(pg_connect(&e->reader.conn), &e->reader.conn, text);
     e->reader.used_ms = clock_ms();
-    if (!rc && e->scout.started)
+    if (!rc)
         pg_await_scout(e);
     if (!rc && !e->has_marked_database)
         rc = join(e, &previous, text);

@@ -170,6 +170,9 @@ const char sql_view_of_sums[] =
     "; PRAGMA query_only = ON";
 
 static const char *const from_7[] = {TOTALS, (RECOUNT), NULL};
+const char sql_view_of_totals[] =
+    "PRAGMA query_only = OFF; CREATE TEMP VIEW totals (mailbox, entries, unread, octets) "
+    "AS " SQL_SUM_BY_MAILBOX(SQL_SHARES("deliveries")) "; PRAGMA query_only = ON";
 
 const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {
     [2] = from_2, [3] = from_3, [4] = from_4, [5] = from_5, [6] = from_6, [7] = from_7};

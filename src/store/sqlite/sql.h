@@ -9,6 +9,7 @@ enum {
     SQL_OLDEST_VERSION = 2,
     SQL_PARTIALS_VERSION = 5,
     SQL_SUMS_VERSION = 7,
+    SQL_TOTALS_VERSION = 8,
     SQL_READABLE_VERSION = 5, /* from this one on, tools can check a store without upgrading it */
 };
 
@@ -26,6 +27,8 @@ enum sql_id {
 extern const char *const sql_text[SQL_COUNT];
 /* Lets a reader find the checksums of a store before SQL_SUMS_VERSION. */
 extern const char sql_view_of_sums[];
+/* Lets a reader find the sizes of mailboxes in a store before SQL_TOTALS_VERSION. */
+extern const char sql_view_of_totals[];
 /* Several statements, for items and deliveries. */
 extern const char sql_rebuild_indexes[];
 

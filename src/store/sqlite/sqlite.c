@@ -267,6 +267,8 @@ static int open_reader(struct engine_sqlite *e, char *text)
         rc = schema_version(&e->reader, &version);
     if (!rc && version < SQL_SUMS_VERSION)
         rc = conn_exec(&e->reader, sql_view_of_sums);
+    if (!rc && version < SQL_TOTALS_VERSION)
+        rc = conn_exec(&e->reader, sql_view_of_totals);
     if (rc)
         snprintf(text, ENGINE_TEXT, "%s", e->reader.text);
     else if (version < SQL_READABLE_VERSION || version > SQL_SCHEMA_VERSION)

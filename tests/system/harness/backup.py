@@ -65,3 +65,9 @@ def repack(archive, script):
     subprocess.run(f'mkdir parts; cd parts; tar -xf ../{archive.name}; {script}\nrm SHA256SUMS;'
                    f'sha256sum * >SHA256SUMS; tar -cf ../{archive.name} *; rm -r ../parts',
                    shell=True, cwd=archive.parent, check=True)
+
+
+def stored_bytes(mta):
+    """The contents of an SQLite store's files. A reader may create an empty log and its index."""
+    return {path.name: path.read_bytes() for path in mta.store.iterdir()
+            if path.is_file() and path.stat().st_size and path.name != 'store.db-shm'}

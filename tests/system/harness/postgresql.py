@@ -86,6 +86,11 @@ class Server:
     def dump(self, path):
         run(BIN / 'pg_dump', '-Fc', '-Z0', '--no-sync', '-f', path, *self.client)
 
+    def rows(self):
+        """All rows and sequence values of the database, as text."""
+        dump = run(BIN / 'pg_dump', '--data-only', *self.client)
+        return [line for line in dump.splitlines() if 'restrict ' not in line]  # That key is random.
+
     def hang_up(self):
         """Ends all connections of the nodes."""
         self.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'x400d'")

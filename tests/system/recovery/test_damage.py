@@ -13,7 +13,7 @@ import tarfile
 import pytest
 
 from harness.api import Api
-from harness.backup import holding
+from harness.backup import holding, stored_bytes
 from harness.mta import wait_for
 from harness.site import Place, site
 
@@ -381,41 +381,51 @@ def test_inquiry_changes_nothing(world, tmp_path):
     for to, more in ((london.user('bob'), ()), (paris.user('bob'), ()), (paris.user('ann'), ()),
                      (london.user('bob'), ('--deferred', '+1h'))):
         send(mta, to, 100, *more)
+    mta.ctl('backup', tmp_path / 'b.tar')
+    beside = world.mta(london, own, 'beside', store=mta.store)
+    assert 'run --inquiry on a copy' in beside.tool('--inquiry')[1]
     mta.stop()
     sql(mta, f'UPDATE deliveries SET delivered_ms = delivered_ms - 40 * {DAY_MS}')
     sql(mta, 'UPDATE items SET next_ms = 1, expires_ms ='
              ' CASE id WHEN (SELECT MIN(id) FROM items) THEN 1 ELSE expires_ms END')
-    mta.start('--inquiry').ctl('backup', tmp_path / 'b.tar')
-    mta.stop()
 
-    again = world.mta(london, own, 'again')
-    assert again.tool('--inquiry')[0] == CONFIG
+    restored = world.mta(london, own, 'restored')
+    assert restored.tool('--inquiry')[0] == CONFIG
+    assert len(restored.start('--restore', tmp_path / 'b.tar', '--inquiry').queue()) == 3
+    restored.stop()
+
+    before = stored_bytes(mta)
     with socket.create_server((paris.address, paris.port)) as peer:
-        again.start('--restore', tmp_path / 'b.tar', '--inquiry').wait_event(INQUIRY)
-        items = again.queue()
+        earlier_events = len(mta.events())
+        mta.start('--inquiry').wait_event(INQUIRY)
+        items = mta.queue()
         assert {item['waits-for'] for item in items} == {'a restart without --inquiry'}
         for order in (('connector', 'open', london.connector(paris)),
                       ('connector', 'collect', london.connector(paris)),
+                      ('ping', london.connector(paris)),
                       ('queue', 'release', '--now', items[-1]['item']), ('queue', 'return', items[0]['item']),
-                      ('mailbox', 'confirm', 'bob', 'last')):
-            code, _, why = again.run(*order)
+                      ('queue', 'hold', items[0]['item']), ('queue', 'return', '--all'),
+                      ('mailbox', 'confirm', 'bob', 'last'), ('mailbox', 'delete', 'bob', 'last'),
+                      ('mailbox', 'read', '--mark', 'bob', 'last'),
+                      ('set', london.server, 'archive-retention=1'), ('backup', tmp_path / 'c.tar'),
+                      ('send', '--from', london.user('ann'), '--to', london.user('bob'), '--text', 'new')):
+            code, _, why = mta.run(*order)
             assert code == REFUSED and 'started with --inquiry' in why, order
-        said = again.run('queue', 'return', '--all')[1]
-        assert '0 returned, 3 refused' in said and '3 refused: x400d was started with --inquiry' in said
-        again.ctl('set', london.server, 'archive-retention=1')
-        assert 'inquiry' in again.run('status', '--check')[1] and not again.ctl('status')['listeners']
-        assert 'inquiry' in again.run('send', '--from', london.user('ann'), '--to', london.user('bob'),
-                                      '--text', 'new')[2]
-        assert again.run('mailbox', 'read', 'bob', 'last')[0] == 0
-        assert [len(got) for got in (again.ctl('archive', 'list'), again.queue(), again.entries('bob'),
-                                     again.entries('ann'))] == [5, 3, 1, 0]
-        again.stop()
+        assert mta.run('set', london.server, 'archive-retention=1', '--dry-run')[0] == 0
+        assert 'inquiry' in mta.run('status', '--check')[1] and not mta.ctl('status')['listeners']
+        assert mta.run('mailbox', 'read', 'bob', 'last')[::2] == (0, '')
+        mta.ctl('archive', 'export', '--filter', 'to:bob', '--directory', tmp_path / 'export')
+        assert Api(mta).post('/v1/store/check')['damaged'] == 0
+        assert [len(got) for got in (mta.ctl('archive', 'list'), mta.queue(), mta.entries('bob'),
+                                     mta.entries('ann'))] == [5, 3, 1, 0]
+        mta.stop()
         peer.setblocking(False)
         with pytest.raises(BlockingIOError):
             peer.accept()
-    again.start()  # now all of that happens, but for the retention
-    assert again.wait_messages('bob', 2)
-    assert len(again.ctl('archive', 'list', '--filter', 'until:-30d')) == 5
-    again.stop()
-    # The restore has put the expired message in doubt, so only the original store bounces it at once.
-    assert mta.start().wait_reports('ann', 1)
+    assert stored_bytes(mta) == before
+    assert not [event for event in mta.events()[earlier_events:] if event['severity'] == 'error']
+
+    mta.start()  # now all of that happens, but for the retention
+    assert mta.wait_messages('bob', 2)
+    assert len(mta.ctl('archive', 'list', '--filter', 'until:-30d')) == 5
+    assert mta.wait_reports('ann', 1)

@@ -256,5 +256,6 @@ struct admin_params {
     struct log *log;            /* may be NULL */
     int64_t (*wall)(void *ctx); /* ms since 1970, for events of the API itself */
     void *wall_ctx;
-    bool threaded; /* there may be a thread; without it others wait for large documents */
+    bool threaded;   /* there may be a thread; without it others wait for large documents */
+    bool is_inquiry; /* Requests that would change anything are refused. */
 };

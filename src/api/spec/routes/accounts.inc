@@ -8,4 +8,4 @@ CALL(GET, "/v1/accounts", CONSOLE, NONE, JSON, accounts, HERE(ALWAYS),
 CALL(PATCH, "/v1/accounts{dn}", CONSOLE, JSON, JSON, account_note, HERE(STORE),
      "Save an account's preferences or the time step of its last 2FA code")
 CALL(POST, "/v1/audit", CONSOLE, JSON, JSON, audit, HERE(ALWAYS),
-     "Log x400-admin audit events, such as sign-ins")
+     "Log x400-admin audit events, such as sign-ins", ONLY_READS)

@@ -26,7 +26,7 @@ CALL(POST, "/v1/people/erase", EVERYTHING, JSON, JSON, erase, HERE(STORE),
              INT32_MAX},
             DRY_RUN))
 CALL(POST, "/v1/affected", OPERATE, JSON, JSON, affected, HERE(STORE),
-     "Describe whose mail a bulk action affects, given the addresses of its selection")
+     "Describe whose mail a bulk action affects, given the addresses of its selection", ONLY_READS)
 CALL(GET, "/v1/users", VIEW, NONE, JSON, users, AT(AVAILABLE_NODES, lists, ALWAYS),
      "List the user agents that are connected over P3 or P7",
      PARAMS({"mailbox", "string", "only user agents of the mailbox with this DN"}))

@@ -62,10 +62,11 @@ ROUTE(GET, "/v1/openapi.json", VIEW, NONE, JSON, admin_get_openapi, HERE(ALWAYS)
 ROUTE(GET, "/metrics", VIEW, NONE, TEXT, admin_get_metrics, HERE(ALWAYS),
       "Get metrics in Prometheus format")
 CALL(POST, "/v1/store/check", EVERYTHING, NONE, JSON, store_check, HERE(STORE),
-     "Verify the checksums of envelopes and contents, about 64 MiB per call",
+     "Verify the checksums of envelopes and contents, about 64 MiB per call", ONLY_READS,
      PARAMS({"cursor", "integer", "the 'next' value from the previous response", 1}))
 CALL(GET, "/v1/backup", EVERYTHING, NONE, OCTETS, backup, HERE(ALWAYS),
      "Download the entire store as a tar archive, including passwords and mail", CONFIRM(PASSWORDS),
+     WRITES,
      PARAMS({"partial", "boolean", "do not record the backup until POST /v1/backup/complete"},
             {"raw", "boolean", "send the files as they are, without checking or compacting them"}))
 CALL(POST, "/v1/backup/failed", EVERYTHING, NONE, JSON, fail_backup, HERE(ALWAYS),

@@ -3,6 +3,7 @@
  * or with its whole envelope. For a script it also marks it as read. */
 #include "prog/x400ctl/mail/mail.h"
 
+#include "api/spec/spec.h"
 #include "base/error.h"
 #include "base/limits.h"
 #include "cli/mail/mail.h"
@@ -60,6 +61,14 @@ static bool has_content(const json_t *entry)
            x4_json_int(entry, "content-length") <= SHOWN_MAX;
 }
 
+/* Returns true if the entry has been marked. An inquiry marks nothing, which is a failure only if
+ * the user has asked for the mark. */
+static bool send_mark(struct request *mark, bool is_ordered)
+{
+    mark->harmless_error = is_ordered ? NULL : API_ERROR_INQUIRY;
+    return request_send(mark) && !x4_json_text(mark->json, "error");
+}
+
 /* A person who reads is often not the owner of the mailbox, and a receipt cannot be called back, so
  * a person only looks. Scripts rely on the mark. A pipe to a pager cannot be told from a script
  * that was started at a terminal, so it marks too, and whoever sits there is told. */
@@ -75,7 +84,7 @@ static void mark_if_wanted(struct request *mark, const json_t *entry)
         if (tells)
             printf("\n(Still unread. Use --mark to mark it as read%s.)\n",
                    sends ? " and send the receipt" : "");
-    } else if (request_send(mark) && tells && !is_ordered && isatty(STDERR_FILENO)) {
+    } else if (send_mark(mark, is_ordered) && tells && !is_ordered && isatty(STDERR_FILENO)) {
         fflush(stdout);
         complain(
             0, "marked as read%s; to leave mail unread when output is piped, add --brief or --peek",

@@ -108,6 +108,8 @@ static int show_refusal(const struct request *r, unsigned http, const json_t *an
                  : http >= 502 && http <= 507 ? EXIT_TEMPORARY
                                               : EXIT_REFUSED;
 
+    if (r->harmless_error && x4_json_text_is(answer, "error", r->harmless_error))
+        return EXIT_DONE;
     if (r->is_quiet)
         return status;
     if (r->ctl->json && answer) {

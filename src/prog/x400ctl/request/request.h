@@ -32,6 +32,7 @@ struct request {
     const char *too_long;        /* error message if the target exceeds the limit */
     int patience_s;              /* inactivity timeout; 0: no timeout */
     bool is_quiet;               /* The caller reports an error response, which is in json. */
+    const char *harmless_error;  /* A refusal with this error counts as success. May be NULL. */
     const char *idempotency_key; /* may be NULL */
     struct upload upload;
     struct buf json_body;     /* storage for upload.body when the body is JSON */

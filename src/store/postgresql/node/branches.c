@@ -312,24 +312,13 @@ static int try_to_follow(struct engine_pg *e, struct pg_connection *conn,
     return X4_OK;
 }
 
-int pg_begin_inquiry(struct pg_connection *conn)
-{
-    static const struct pg_statement begin = {
-        "i", "INSERT INTO meta VALUES ('inquiry since', GREATEST($1, " PG_LATEST_BRANCH " + 1))"
-             " ON CONFLICT DO NOTHING"};
-
-    return pg_run(conn, &begin, PG_VALUES({clock_wall_ms()}), NULL);
-}
-
 int pg_follow_branch(struct engine_pg *e, struct pg_connection *conn, const struct pg_node_run *run)
 {
-    static const struct pg_statement end_inquiry = {
-        "", "DELETE FROM meta WHERE name = 'inquiry since'"};
     int rc;
 
     do
         rc = try_to_follow(e, conn, run);
     while (rc == X4_ESTALE);
     e->awaits_confirmations = true;
-    return rc || e->params.is_inquiry ? rc : pg_run(conn, &end_inquiry, NULL, NULL);
+    return rc;
 }

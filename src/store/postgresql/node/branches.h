@@ -19,9 +19,6 @@ struct pg_node_run;
     " WHERE name ~ '^branch [0-9]+$' OFFSET 0) branches"
 #define PG_HAS_BRANCH(id) "EXISTS (SELECT FROM meta WHERE name = 'branch ' || " id ")"
 #define PG_LATEST_BRANCH  "(SELECT COALESCE(MAX(id), 0) FROM " PG_BRANCHES ")"
-/* The start of the first inquiry since a node has last used the database, or NULL. An inquiry may
- * start a branch, so that a loss is recorded, but that branch supersedes no other server yet. */
-#define PG_INQUIRY_SINCE "(SELECT value FROM meta WHERE name = 'inquiry since')"
 
 /* An operator stores this timeline to declare that the database was set back on purpose. */
 enum { PG_TIMELINE_SET_BACK = -1 };
@@ -39,8 +36,6 @@ struct pg_lineage pg_known_lineage(struct engine_pg *e);
  * before a copy is marked as the original. */
 int pg_follow_branch(struct engine_pg *e, struct pg_connection *conn,
                      const struct pg_node_run *run);
-/* Sets PG_INQUIRY_SINCE. Call it before an inquiry writes anything else. */
-int pg_begin_inquiry(struct pg_connection *conn);
 /* Records a possible loss if a node has died without confirming its commits on the new branch. */
 void pg_review_unconfirmed(struct engine_pg *e, struct pg_connection *conn);
 /* Sends a statement that ends the wait for confirmations. */

@@ -31,16 +31,13 @@ enum {
 /* Our database has been used after the time $3. Records since the start of this round ($4) do not
  * count, and neither do new connections, because a returning node has those too. */
 #define IS_USED_LATER                                                                              \
-    "(COALESCE(" PG_LAST_RECORD_BEFORE("LEAST($4, " PG_INQUIRY_SINCE ")") ", 0) > $3"              \
+    "(COALESCE(" PG_LAST_RECORD_BEFORE("$4") ", 0) > $3"                                           \
     " OR EXISTS (SELECT" FROM_WRITERS " AND EXTRACT(EPOCH FROM backend_start) * 1000 < $3))"
 /* $2 lists the branches that the other server has left behind. $3 is the time of its last use, or 0
  * if a node is connected to it. */
 #define IS_LEFT_BEHIND                                                                             \
     IS_NO_RECOVERY " AND " PG_LATEST_BRANCH " = ANY (encode($2, 'escape')::BIGINT[])"              \
     " AND ($3 = 0 OR NOT " IS_USED_LATER ")"
-/* Whatever an inquiry has stored is not a use of the database. $1 is INT64_MAX. */
-#define END_OF_USE       "LEAST($1, " PG_INQUIRY_SINCE ")"
-#define LAST_USED_BRANCH "(SELECT MAX(id) FROM " PG_BRANCHES " WHERE id < " END_OF_USE ")"
 /* clang-format on */
 
 static int can_read_branches(struct pg_connection *conn, int64_t *can_read)
@@ -189,9 +186,9 @@ static int visit(struct pg_connection *other)
     /* clang-format off */
     static const struct pg_statement ask = {"i",
         "SELECT array_agg(id)::TEXT,"
-        " CASE WHEN " PG_INQUIRY_SINCE " IS NULL AND EXISTS (SELECT" FROM_WRITERS ") THEN 0"
-        " ELSE GREATEST(" LAST_USED_BRANCH ", " PG_LAST_RECORD_BEFORE(END_OF_USE) ") END"
-        " FROM " PG_BRANCHES " WHERE id < " LAST_USED_BRANCH};
+        " CASE WHEN EXISTS (SELECT" FROM_WRITERS ") THEN 0"
+        " ELSE GREATEST(" PG_LATEST_BRANCH ", " PG_LAST_RECORD_BEFORE("$1") ") END"
+        " FROM " PG_BRANCHES " WHERE id < " PG_LATEST_BRANCH};
     /* clang-format on */
     PGresult *rows = NULL;
     struct pg_row row;
