@@ -1,7 +1,7 @@
 lib_base = static_library('base',
   ['arena.c', 'ascii.c', 'buf.c', 'clock_guard.c', 'error.c', 'heap.c', 'quantity.c',
-   'service_fault.c', 'shell_word.c', 'size_text.c', 'slice.c', 'tar.c', 'words.c',
-   'working_days.c'],
+   'service_fault.c', 'shell_word.c', 'size_text.c', 'slice.c', 'sorted.c', 'tar.c',
+   'words.c', 'working_days.c'],
   c_args: inlining,
   include_directories: src_inc)
 dep_lib_base = declare_dependency(link_with: lib_base, include_directories: src_inc)

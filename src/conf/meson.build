@@ -1,6 +1,6 @@
 lib_conf = static_library('conf',
   ['directory/diff.c', 'directory/diff_text.c', 'directory/directory.c', 'directory/former_names.c',
-   'directory/history.c', 'directory/sample.c', 'directory/search.c', 'directory/sorted.c',
+   'directory/history.c', 'directory/sample.c', 'directory/search.c',
    'directory/index/address_index.c', 'directory/index/aftn.c', 'directory/index/drop_mailbox.c',
    'directory/index/entry.c', 'directory/index/gateway.c', 'directory/index/gateway_explain.c',
    'directory/index/dependents.c', 'directory/index/names.c', 'directory/index/short_address.c',

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "base/error.h"
+#include "base/sorted.h"
 #include "conf/directory/directory.h"
-#include "conf/directory/sorted.h"
 #include "conf/schema/normal_form.h"
 
 /* An O/R address that an object has, or a recipient or sender that it names. */

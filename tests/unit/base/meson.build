@@ -1,4 +1,4 @@
-foreach name : ['clock_guard', 'memory', 'octets', 'quantity', 'throttle', 'working_days']
+foreach name : ['clock_guard', 'memory', 'octets', 'quantity', 'sorted', 'throttle', 'working_days']
   test('base-' + name.replace('_', '-'), executable('test_base_' + name, 'test_' + name + '.c',
       dependencies: [dep_lib_base, dep_cmocka]), suite: 'unit')
 endforeach

@@ -1,4 +1,4 @@
-foreach name : ['document', 'directory', 'schema', 'week', 'sorted', 'changes', 'sheet', 'naming',
+foreach name : ['document', 'directory', 'schema', 'week', 'changes', 'sheet', 'naming',
   'partner_sheet', 'attributes', 'upgrade', 'names']
   test('conf-' + name,
     executable('test_conf_' + name, 'test_' + name + '.c', 'check_errors.c',

@@ -214,6 +214,36 @@ static void other_aliases_survive_a_change(void **state)
     directory_unref(&after);
 }
 
+static void assert_refused(const struct directory *from, json_t *objects, const char *reason)
+{
+    const struct conf_document document = {.root = json_pack("{s:o}", "objects", objects)};
+    struct conf_errors errors;
+    struct directory *out;
+
+    conf_errors_init(&errors, NULL);
+    assert_int_not_equal(directory_apply(from, &document, DIRECTORY_MERGE, &out, &errors), X4_OK);
+    assert_non_null(strstr(errors.item[0].message, reason));
+    conf_errors_free(&errors);
+    json_decref(document.root);
+}
+
+static void an_address_has_only_one_alias(void **state)
+{
+    struct directory *d = apply(*state, json_pack("{s:{s:s, s:s}}", GATEWAY, "domain",
+                                                  "x400.example.com", "or-address", "O=Gate" UNIT));
+    json_t *swapped = alias("one", "z", "a");
+
+    change(&d, alias("one", "m", "b"));
+    change(&d, alias("two", "z", "a"));
+    assert_refused(d, alias("three", "M", "c"), "'one' and 'three' map the same Internet address");
+    assert_refused(d, alias("one", "m", "a"), "'two' and 'one' map the same O/R address");
+    json_object_update_new(swapped, alias("two", "m", "b"));
+    change(&d, swapped);
+    assert_string_equal(alias_of(d, "m@example.com"), "two");
+    assert_string_equal(alias_of(d, "z@example.com"), "one");
+    directory_unref(&d);
+}
+
 static void objects_are_counted_from_any_of_them(void **state)
 {
     const struct conf_object *o = NULL;
@@ -255,6 +285,7 @@ int main(void)
         cmocka_unit_test(a_mistake_anywhere_gets_a_suggestion),
         cmocka_unit_test(a_change_affects_only_the_new_snapshot),
         cmocka_unit_test(other_aliases_survive_a_change),
+        cmocka_unit_test(an_address_has_only_one_alias),
         cmocka_unit_test(objects_are_counted_from_any_of_them),
         cmocka_unit_test(only_dependents_are_visited_and_each_once),
     };

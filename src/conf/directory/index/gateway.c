@@ -23,7 +23,6 @@ struct gateway_maps {
 
 struct map_builder {
     const struct conf_object *gateway;
-    json_t *outdated; /* The keys are the names of the aliases that are changed or removed. */
     struct address_map *map;
     struct conf_errors *errors;
     struct buf why;
@@ -97,12 +96,12 @@ static const struct mapping_kind *mapping_kind_of(const struct conf_object *o)
     return conf_bool(o, "preferred-gateway") ? &gateway : &domain;
 }
 
-static void add_line(struct map_builder *m, const struct conf_object *o)
+static void add_line(struct map_builder *m, const struct conf_object *o, bool is_removed)
 {
     const struct mapping_kind *kind = mapping_kind_of(o);
     const char *direction = conf_enum_name(o, "direction");
     struct address_line line = {kind->to_x400, conf_dn_leaf(o->dn), conf_str(o, kind->internet),
-                                conf_str(o, kind->x400)};
+                                conf_str(o, kind->x400), .is_removed = is_removed};
     int error = X4_OK;
 
     line.is_two_way = o->class_->id == CONF_ALIAS && strcmp(direction, "both") == 0;
@@ -121,18 +120,14 @@ static void note_alias(void *ctx, void *before, void *after)
 
     if (!conf_dn_is_below((old ? old : now)->dn, m->gateway->dn))
         return;
-    if (old && json_object_set_new_nocheck(m->outdated, conf_dn_leaf(old->dn), json_true()))
-        m->error = X4_ENOMEM;
+    if (old)
+        add_line(m, old, true);
     if (now)
-        add_line(m, now);
+        add_line(m, now, false);
 }
 
-static bool is_outdated(void *outdated, const char *name)
-{
-    return json_object_get(outdated, name) != NULL;
-}
-
-/* Only new and changed aliases are parsed. The others are copied from the map before the change. */
+/* Only the aliases that the change touches are parsed. The others are shared with the former map.
+ */
 static int add_gateway(struct conf_index *index, const struct directory *before,
                        const struct directory *after, const struct conf_object *gateway,
                        struct conf_errors *errors)
@@ -146,16 +141,11 @@ static int add_gateway(struct conf_index *index, const struct directory *before,
     buf_init(&m.why, 4 * CONF_ERROR_TEXT);
     begin_map(&m, gateway);
     if (m.map) {
-        const struct address_earlier earlier = {conf_gateway_map(before, gateway), is_outdated,
-                                                json_object()};
-        int error;
-
-        m.outdated = earlier.ctx;
         sorted_compare(&before->objects, &after->objects, 1u << CONF_ALIAS, note_alias, &m);
         while ((o = directory_next(after, CONF_MAPPING, o)) && conf_dn_is_below(o->dn, gateway->dn))
-            add_line(&m, o);
-        error = address_map_seal_after(m.map, &earlier, &m.why);
-        json_decref(m.outdated);
+            add_line(&m, o, false);
+        const int error = address_map_seal_after(m.map, conf_gateway_map(before, gateway), &m.why);
+
         buf_text(&m.why, "; remove one, or limit its direction");
         report(&m, error, gateway, NULL);
     }

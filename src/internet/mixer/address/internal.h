@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/limits.h"
+#include "base/sorted.h"
 #include "internet/mixer/address/mailbox.h"
 #include "internet/mixer/address/map.h"
 #include "oraddr/charset.h"
@@ -54,7 +55,8 @@ struct address_map {
     struct address_prefix prefix;
     struct or_address gateway, null_sender;
     bool smtp_dda, long_local_parts;
-    struct buf rows[ADDRESS_INDEXES]; /* arrays of struct address_row, sorted by key when sealed */
+    struct buf changes[ADDRESS_INDEXES]; /* arrays of struct sorted_change, until it is sealed */
+    struct sorted rows[ADDRESS_INDEXES]; /* of struct address_row */
     struct route_table *relay_from, *trusted_gateways;
 };
 

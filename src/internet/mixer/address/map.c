@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Builds a gateway's address map from its configured aliases, mappings and permissions, and looks
- * rows up in it. Each table is an array of rows, sorted by a key that ignores case. */
+ * rows up in it. Each table is a set of rows, sorted by a key that ignores case. A map shares its
+ * unchanged aliases with the map that it replaces. */
 #include "base/ascii.h"
 #include "internet/mixer/address/internal.h"
 #include "route/route.h"
@@ -25,10 +26,7 @@ static int compare_rows(const void *a, const void *b)
 const struct address_row *address_find(const struct address_map *map, unsigned table,
                                        struct slice key)
 {
-    const struct address_row wanted = {.key = key};
-    const struct slice rows = buf_view(&map->rows[table]);
-
-    return bsearch(&wanted, rows.p, rows.len / sizeof(wanted), sizeof(wanted), compare_rows);
+    return sorted_lookup(&map->rows[table], &(struct address_row){.key = key}, compare_rows);
 }
 
 const struct address_row *address_find_domain(const struct address_map *map, unsigned table,
@@ -126,20 +124,79 @@ static int read_prefix(struct address_map *map, const char *text, struct address
 
 /* The text is kept instead of the parsed address, because it takes a tenth of the memory. key may
  * be NULL. */
-static int read_address(struct address_map *map, const char *text, struct slice *out,
-                        struct slice *key, struct buf *why)
+static int read_address(const char *text, struct arena *scratch, struct slice *key, struct buf *why)
 {
     struct or_address address;
-    struct arena scratch;
-    int error;
+    int error = or_address_check(slice_str(text), scratch, &address, why);
 
-    arena_init(&scratch, LIMIT_ENVELOPE_ARENA);
-    *out = arena_dup(&map->arena, slice_str(text));
-    error = slice_present(*out) ? or_address_check(*out, &scratch, &address, why) : X4_ENOMEM;
     if (!error && key)
-        error = address_key(&address, &map->arena, key);
-    arena_free(&scratch);
+        error = address_key(&address, scratch, key);
     return error && error != X4_ENOMEM ? X4_ESYNTAX : error;
+}
+
+/* ---- rows ------------------------------------------------------------------------------------ */
+
+/* A row has its own memory, because it can outlive the map to which it was added. */
+struct shared_row {
+    struct address_row row;
+    atomic_uint refs;
+    char texts[];
+};
+
+static void ref_row(void *row)
+{
+    ((struct shared_row *)row)->refs++;
+}
+
+static void unref_row(void *row)
+{
+    if (--((struct shared_row *)row)->refs == 0)
+        free(row);
+}
+
+/* Copies the text with a terminating null character, and advances *at past it. */
+static struct slice copy_text(char **at, struct slice text)
+{
+    char *copy = *at;
+
+    if (text.len > 0)
+        memcpy(copy, text.p, text.len);
+    copy[text.len] = '\0';
+    *at += text.len + 1;
+    return slice_make(copy, text.len);
+}
+
+/* Notes a change, which takes effect when the map is sealed. */
+static int note_row(struct address_map *map, unsigned table, const struct address_row *row,
+                    bool is_removed)
+{
+    enum { TERMINATORS = 4 };
+    const size_t size = row->key.len + strlen(row->name) + row->internet.len + row->x400.len;
+    struct shared_row *copy = malloc(sizeof(*copy) + size + TERMINATORS);
+
+    if (!copy)
+        return X4_ENOMEM;
+    char *at = copy->texts;
+
+    *copy = (struct shared_row){.row.prefix = row->prefix, .refs = 1};
+    copy->row.key = copy_text(&at, row->key);
+    copy->row.name = (const char *)copy_text(&at, slice_str(row->name)).p;
+    copy->row.internet = copy_text(&at, row->internet);
+    copy->row.x400 = copy_text(&at, row->x400);
+    sorted_note(&map->changes[table], copy, is_removed);
+    if (!map->changes[table].error)
+        return X4_OK;
+    free(copy);
+    return X4_ENOMEM;
+}
+
+static void clear_changes(struct buf *changes)
+{
+    const struct sorted_change *all = (void *)changes->p;
+
+    for (size_t i = 0; i < changes->len / sizeof(*all); i++)
+        unref_row(all[i].item);
+    buf_free(changes);
 }
 
 /* ---- filling --------------------------------------------------------------------------------- */
@@ -160,8 +217,12 @@ static int read_options(struct address_map *map, const struct address_options *o
     if (!error)
         error = address_join(&map->prefix, &(struct or_attributes){&daemon, 1}, &map->arena,
                              &map->null_sender);
-    if (!error && options->postmaster)
-        error = read_address(map, options->postmaster, &map->postmaster, NULL, why);
+    if (!error && options->postmaster) {
+        map->postmaster = arena_dup(&map->arena, slice_str(options->postmaster));
+        error = slice_present(map->postmaster)
+                    ? read_address(options->postmaster, &map->arena, NULL, why)
+                    : X4_ENOMEM;
+    }
     if (error == X4_ENOTFOUND && why)
         buf_text(why, "at least one of P, O and OU is required");
     return error == X4_ENOTFOUND ? X4_ESYNTAX : error;
@@ -178,7 +239,7 @@ int address_map_new(const struct address_options *options, struct address_map **
         return X4_ENOMEM;
     arena_init(&map->arena, MAP_MAX);
     for (unsigned i = 0; i < ADDRESS_INDEXES; i++)
-        buf_init(&map->rows[i], MAP_MAX);
+        buf_init(&map->changes[i], MAP_MAX);
     error = route_table_new(&map->relay_from);
     if (!error)
         error = route_table_new(&map->trusted_gateways);
@@ -187,12 +248,6 @@ int address_map_new(const struct address_options *options, struct address_map **
     if (error)
         address_map_free(out);
     return error;
-}
-
-static int add_row(struct address_map *map, unsigned table, const struct address_row *row)
-{
-    buf_append(&map->rows[table], row, sizeof(*row));
-    return map->rows[table].error ? X4_ENOMEM : X4_OK;
 }
 
 static int read_mapping(struct address_map *map, const struct address_line *line,
@@ -206,25 +261,37 @@ static int read_mapping(struct address_map *map, const struct address_line *line
     if (!error)
         error = read_prefix(map, line->x400, prefix, why);
     if (!error && line->table == ADDRESS_OR_TO_GATEWAY)
-        error = add_row(map, ADDRESS_OTHER_GATEWAYS, row);
+        error = note_row(map, ADDRESS_OTHER_GATEWAYS, row, false);
     if (!error && (line->table == ADDRESS_OR_TO_GATEWAY || line->table == ADDRESS_OR_TO_DOMAIN))
         error = address_prefix_key(prefix, &map->arena, &row->key);
     return error;
 }
 
-static int read_alias(struct address_map *map, const struct address_line *line,
+static int note_alias(struct address_map *map, const struct address_line *line,
                       struct address_row *row, struct buf *why)
 {
     const bool to_internet = line->table == ADDRESS_ALIAS_TO_INTERNET;
-    int error = read_mailbox(line->internet, &map->arena, row, why);
+    struct arena scratch;
+
+    arena_init(&scratch, LIMIT_ENVELOPE_ARENA);
+    int error = read_mailbox(line->internet, &scratch, row, why);
     struct slice key = row->key;
 
+    row->x400 = slice_str(line->x400);
     if (!error)
-        error = read_address(map, line->x400, &row->x400, to_internet ? &key : NULL, why);
+        error = read_address(line->x400, &scratch, to_internet ? &key : NULL, why);
     if (!error && line->is_two_way)
-        error = add_row(map, ADDRESS_ALIAS_TO_X400, row);
+        error = note_row(map, ADDRESS_ALIAS_TO_X400, row, line->is_removed);
     row->key = key;
+    if (!error)
+        error = note_row(map, line->table, row, line->is_removed);
+    arena_free(&scratch);
     return error;
+}
+
+static bool has_aliases(unsigned table)
+{
+    return table == ADDRESS_ALIAS_TO_X400 || table == ADDRESS_ALIAS_TO_INTERNET;
 }
 
 static int add_space(struct address_map *map, struct route_table *table, struct slice space,
@@ -239,69 +306,38 @@ static int add_space(struct address_map *map, struct route_table *table, struct 
 
 int address_map_add(struct address_map *map, const struct address_line *line, struct buf *why)
 {
-    struct address_row row = {
-        .name = arena_str(&map->arena, slice_str(line->name ? line->name : "a line"))};
+    struct address_row row = {.name = line->name ? line->name : "a line"};
     int error;
 
-    if (!row.name)
-        return X4_ENOMEM;
+    if (has_aliases(line->table))
+        return note_alias(map, line, &row, why);
     if (line->table == ADDRESS_RELAY_FROM)
         return add_space(map, map->relay_from, slice_str(line->x400), why);
     if (line->table == ADDRESS_TRUSTED_GATEWAYS)
         return add_space(map, map->trusted_gateways, slice_str(line->x400), why);
     if (line->table <= ADDRESS_OR_TO_GATEWAY)
         error = read_mapping(map, line, &row, why);
-    else if (line->table <= ADDRESS_ALIAS_TO_INTERNET)
-        error = read_alias(map, line, &row, why);
     else if (line->table == ADDRESS_ALLOW_FROM && strchr(line->internet, '@'))
         error = read_mailbox(line->internet, &map->arena, &row, why);
     else
         error = read_domain(line->internet, &map->arena, &row.key, why);
-    return error ? error : add_row(map, line->table, &row);
+    return error ? error : note_row(map, line->table, &row, false);
 }
 
-static int copy_alias(struct address_map *map, unsigned table, const struct address_row *row)
+/* ---- sealing --------------------------------------------------------------------------------- */
+
+/* Removals come first, so that one alias can take over the address of another. */
+static int compare_changes(const void *a, const void *b)
 {
-    const struct address_row copy = {
-        .key = arena_dup(&map->arena, row->key),
-        .name = arena_str(&map->arena, slice_str(row->name)),
-        .internet = {(void *)arena_str(&map->arena, row->internet), row->internet.len},
-        .x400 = arena_dup(&map->arena, row->x400),
-    };
+    const struct sorted_change *x = a, *y = b;
+    const int order = compare_rows(x->item, y->item);
 
-    if (!copy.key.p || !copy.name || !copy.internet.p || !copy.x400.p)
-        return X4_ENOMEM;
-    return add_row(map, table, &copy);
+    return order ? order : (int)y->gone - (int)x->gone;
 }
 
-/* Both tables are sorted, and so is the result. */
-static int merge_aliases(struct address_map *map, unsigned table,
-                         const struct address_earlier *earlier)
-{
-    struct buf added = map->rows[table];
-    const struct address_row *new = (void *)added.p, *old = (void *)earlier->map->rows[table].p;
-    size_t new_count = added.len / sizeof(*new);
-    size_t old_count = earlier->map->rows[table].len / sizeof(*old);
-    int error = X4_OK;
-
-    buf_init(&map->rows[table], MAP_MAX);
-    while (!error && (new_count || old_count)) {
-        if (!old_count || (new_count && compare_rows(new, old) < 0)) {
-            error = add_row(map, table, new ++);
-            new_count--;
-            continue;
-        }
-        if (!earlier->is_outdated(earlier->ctx, old->name))
-            error = copy_alias(map, table, old);
-        old++;
-        old_count--;
-    }
-    buf_free(&added);
-    return error;
-}
-
-int address_map_seal_after(struct address_map *map, const struct address_earlier *earlier,
-                           struct buf *why)
+/* Appends the last of the sorted changes for each key to `out`. */
+static int combine_changes(const struct sorted *earlier, unsigned table, struct slice changes,
+                           struct buf *out, struct buf *why)
 {
     static const char *const unique[ADDRESS_INDEXES] = {
         [ADDRESS_DOMAIN_TO_OR] = "domain",
@@ -311,42 +347,76 @@ int address_map_seal_after(struct address_map *map, const struct address_earlier
         [ADDRESS_ALIAS_TO_X400] = "Internet address",
         [ADDRESS_ALIAS_TO_INTERNET] = "O/R address",
     };
-    const int error = route_table_seal(map->trusted_gateways);
+    const struct sorted_change *all = (const void *)changes.p;
+    const size_t count = changes.len / sizeof(*all);
+    const struct address_row *holder = NULL;
+    bool is_first_of_key = true;
 
-    for (unsigned table = 0; table < ADDRESS_INDEXES; table++) {
-        const bool has_aliases =
-            table == ADDRESS_ALIAS_TO_X400 || table == ADDRESS_ALIAS_TO_INTERNET;
-        struct buf *all = &map->rows[table];
-        const struct address_row *rows;
+    for (size_t i = 0; i < count; i++) {
+        const struct address_row *row = all[i].item;
+        const bool is_last_of_key = i + 1 == count || compare_rows(row, all[i + 1].item) != 0;
 
-        if (all->len)
-            qsort(all->p, all->len / sizeof(*rows), sizeof(*rows), compare_rows);
-        if (has_aliases && earlier->map && merge_aliases(map, table, earlier) != X4_OK)
-            return X4_ENOMEM;
-        rows = (void *)all->p;
-        for (size_t i = 1; unique[table] && i < all->len / sizeof(*rows); i++) {
-            if (compare_rows(&rows[i - 1], &rows[i]) != 0)
-                continue;
+        if (is_first_of_key)
+            holder = sorted_lookup(earlier, row, compare_rows);
+        if (holder && !all[i].gone && unique[table]) {
             if (why)
-                buf_printf(why, "'%s' and '%s' map the same %s", rows[i - 1].name, rows[i].name,
+                buf_printf(why, "'%s' and '%s' map the same %s", holder->name, row->name,
                            unique[table]);
             return X4_EDUP;
         }
+        holder = all[i].gone ? NULL : row;
+        if (is_last_of_key)
+            sorted_note(out, all[i].item, all[i].gone);
+        is_first_of_key = is_last_of_key;
     }
+    return X4_OK;
+}
+
+static int seal_table(struct address_map *map, unsigned table, const struct address_map *earlier,
+                      struct buf *why)
+{
+    static const struct sorted_kind kind = {compare_rows, ref_row, unref_row};
+    const size_t size = sizeof(struct sorted_change);
+    struct sorted from = earlier && has_aliases(table) ? earlier->rows[table] : (struct sorted){};
+    struct buf *changes = &map->changes[table];
+    struct buf combined;
+
+    from.kind = &kind;
+    if (changes->len)
+        qsort(changes->p, changes->len / size, size, compare_changes);
+    buf_init(&combined, MAP_MAX);
+    int error = combine_changes(&from, table, buf_view(changes), &combined, why);
+
+    if (!error)
+        error = sorted_change(&from, &combined, &map->rows[table]);
+    buf_free(&combined);
+    clear_changes(changes);
+    return error;
+}
+
+int address_map_seal_after(struct address_map *map, const struct address_map *earlier,
+                           struct buf *why)
+{
+    int error = route_table_seal(map->trusted_gateways);
+
+    for (unsigned table = 0; table < ADDRESS_INDEXES && !error; table++)
+        error = seal_table(map, table, earlier, why);
     return error ? error : route_table_seal(map->relay_from);
 }
 
 int address_map_seal(struct address_map *map, struct buf *why)
 {
-    return address_map_seal_after(map, &(struct address_earlier){.map = NULL}, why);
+    return address_map_seal_after(map, NULL, why);
 }
 
 void address_map_free(struct address_map **map)
 {
     if (!*map)
         return;
-    for (unsigned i = 0; i < ADDRESS_INDEXES; i++)
-        buf_free(&(*map)->rows[i]);
+    for (unsigned i = 0; i < ADDRESS_INDEXES; i++) {
+        clear_changes(&(*map)->changes[i]);
+        sorted_free(&(*map)->rows[i]);
+    }
     route_table_free(&(*map)->relay_from);
     route_table_free(&(*map)->trusted_gateways);
     arena_free(&(*map)->arena);

@@ -42,20 +42,16 @@ struct address_line {
     const char *internet; /* a domain, or a full address for an alias */
     const char *x400;     /* a prefix (O=@ omits a level), or a full address for an alias */
     bool is_two_way;      /* for ADDRESS_ALIAS_TO_INTERNET: also add the reverse mapping */
+    bool is_removed;      /* for an alias of the earlier map; see address_map_seal_after() */
 };
 
 int address_map_new(const struct address_options *options, struct address_map **out,
                     struct buf *why);
 int address_map_add(struct address_map *map, const struct address_line *line, struct buf *why);
 int address_map_seal(struct address_map *map, struct buf *why);
-/* Like address_map_seal(), but also takes the aliases of an earlier map, which may be NULL, except
- * for those whose names are outdated. That is much faster than adding them again. */
-struct address_earlier {
-    const struct address_map *map;
-    bool (*is_outdated)(void *ctx, const char *name);
-    void *ctx;
-};
-int address_map_seal_after(struct address_map *map, const struct address_earlier *earlier,
+/* Like address_map_seal(), but applies the added and removed aliases to those of an earlier map,
+ * which may be NULL. The time depends on the number of changes, and not on that of aliases. */
+int address_map_seal_after(struct address_map *map, const struct address_map *earlier,
                            struct buf *why);
 void address_map_free(struct address_map **map);
 

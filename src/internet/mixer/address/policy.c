@@ -107,7 +107,7 @@ bool address_is_for_x400(const struct address_map *map, struct slice internet)
 
 bool address_allows_all(const struct address_map *map)
 {
-    return map->rows[ADDRESS_ALLOW_FROM].len == 0;
+    return map->rows[ADDRESS_ALLOW_FROM].count == 0;
 }
 
 int address_check_trusted(const struct address_map *map, const struct or_address *x400,

@@ -2,7 +2,7 @@
 /* The immutable sorted sets that hold the objects of one version of the configuration, and its
  * indexes. A change copies only the pages that it touches, and a comparison skips the pages that
  * two sets share. */
-#include "conf/directory/sorted.h"
+#include "base/sorted.h"
 
 #include "base/error.h"
 

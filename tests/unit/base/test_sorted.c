@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/error.h"
-#include "conf/directory/sorted.h"
+#include "base/sorted.h"
 
 #include <stdlib.h>
 #include <string.h>
