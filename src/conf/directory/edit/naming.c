@@ -129,7 +129,8 @@ static struct or_attributes usual_space(const struct or_attributes *sample, size
     struct or_attributes best = {.count = 0};
     size_t most = 0;
 
-    for (size_t i = 0; i < count; i++) {
+    /* No other O can be more frequent than one that half of the sample has. */
+    for (size_t i = 0; i < count && 2 * most < count; i++) {
         size_t same = 0, shared = sample[i].count;
 
         for (size_t j = 0; j < count; j++) {
