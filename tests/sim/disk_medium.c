@@ -618,8 +618,14 @@ static void cut_file(struct medium_file *file, unsigned leniency)
 
     for (size_t n = 0; n < file->dirty_count; n++) {
         struct block *b = &file->blocks[file->dirty[n]];
+        const bool was_hole =
+            !b->platter && (int64_t)(file->dirty[n] + 1) * MEDIUM_BLOCK <= file->platter_size;
 
         cut_block(file, b, leniency);
+        if (was_hole && leniency == 0) { /* File systems allocate a block when they write it. */
+            set_seen(file, b, NULL);
+            set_platter(b, NULL);
+        }
         b->dirty = 0;
         b->lying = 0;
         b->listed = false;

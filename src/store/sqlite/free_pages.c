@@ -7,10 +7,10 @@
  * changes, whatever a reader, a backup or the recovery after a crash may need from it.
  *
  * A checkpoint must not run out of space, so a hole is filled again before its page is written to
- * the log. A queue must also be able to drain on a full disk, so the pages that SQLite will use
- * next are never left as holes. These are known, because the freelist is a stack of trunk pages,
- * each of which lists about a thousand free leaf pages, and SQLite takes pages only from the top
- * trunk (https://sqlite.org/fileformat2.html#the_freelist). */
+ * the log, and is flushed before the commit. A queue must also be able to drain on a full disk, so
+ * the pages that SQLite will use next are never left as holes. These are known, because the
+ * freelist is a stack of trunk pages, each of which lists about a thousand free leaf pages, and
+ * SQLite takes pages only from the top trunk (https://sqlite.org/fileformat2.html#the_freelist). */
 #include "store/sqlite/sqlite.h"
 
 #include <assert.h>
@@ -155,6 +155,7 @@ static int change_run(struct engine_sqlite *e, uint32_t first, uint32_t count, e
     if (rc >= 0)
         rc = change_zeros(e, slice_make(octets, (size_t)rc), offset_of(first), how);
     sqlite3_free(octets);
+    e->holes.has_unflushed_fills |= how == FILL;
     for (uint32_t i = 0; i < count && (how == FILL ? rc >= 0 : rc == -EOPNOTSUPP); i++)
         bitmap_remove(&e->holes.pages, first + i);
     return rc < 0 ? explain(e, rc) : X4_OK;
@@ -228,18 +229,28 @@ int free_pages_return_batch(struct engine_sqlite *e)
 
 /* ---- filling --------------------------------------------------------------------------------- */
 
-int free_pages_before_logging(void *engine, uint32_t page)
+/* File systems allocate blocks late, so a power failure would otherwise bring the holes back. */
+static int flush_fills(struct engine_sqlite *e)
+{
+    const int rc = e->files->sync(e->files->ctx, e->file);
+
+    e->holes.has_unflushed_fills = rc < 0;
+    return rc < 0 ? explain(e, rc) : X4_OK;
+}
+
+int free_pages_before_logging(void *engine, uint32_t page, bool ends_commit)
 {
     struct engine_sqlite *e = engine;
-    int rc;
+    int rc = X4_OK;
 
     /* SQLite changes a trunk when it takes one of its leaves, and reaches deeper trunks only after
      * that. Until then, none of these leaves has a frame in the log. */
     if (page == e->holes.next_trunk)
         e->holes.next_trunk = 0;
-    if (!bitmap_has(&e->holes.pages, page))
-        return SQLITE_OK;
-    rc = change_run(e, page, 1, FILL);
+    if (bitmap_has(&e->holes.pages, page))
+        rc = change_run(e, page, 1, FILL);
+    if (!rc && ends_commit && e->holes.has_unflushed_fills)
+        rc = flush_fills(e);
     if (rc == X4_ENOMEM)
         return SQLITE_IOERR_NOMEM;
     return !rc ? SQLITE_OK : rc == X4_EFULL ? SQLITE_FULL : SQLITE_IOERR_WRITE;

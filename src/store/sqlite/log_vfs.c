@@ -33,7 +33,7 @@ struct log_vfs {
     bool skips_commit_syncs;
     bool (*fits)(void *ctx, int64_t pages);
     void *fits_ctx;
-    int (*watch)(void *ctx, uint32_t page);
+    log_page_fn *watch;
     void *watch_ctx;
 };
 
@@ -88,7 +88,7 @@ static int admit_frame(const struct log_vfs *v, struct slice header)
 
     if (pages && v->fits && !v->fits(v->fits_ctx, (int64_t)pages))
         return SQLITE_FULL;
-    return v->watch ? v->watch(v->watch_ctx, (uint32_t)page) : SQLITE_OK;
+    return v->watch ? v->watch(v->watch_ctx, (uint32_t)page, pages != 0) : SQLITE_OK;
 }
 
 static int log_write(sqlite3_file *file, const void *from, int len, sqlite3_int64 at)
@@ -344,7 +344,7 @@ bool log_vfs_limit_commits(struct log_vfs *v, bool (*fits)(void *ctx, int64_t pa
     return !v->padded;
 }
 
-void log_vfs_watch_pages(struct log_vfs *v, int (*watch)(void *ctx, uint32_t page), void *ctx)
+void log_vfs_watch_pages(struct log_vfs *v, log_page_fn *watch, void *ctx)
 {
     v->watch = watch;
     v->watch_ctx = ctx;

@@ -30,7 +30,8 @@ void log_vfs_skip_commit_syncs(struct log_vfs *vfs);
  * that the database would then have. False: this VFS does not see the log. */
 bool log_vfs_limit_commits(struct log_vfs *vfs, bool (*fits)(void *ctx, int64_t pages), void *ctx);
 /* Calls watch() before each page is added to the log. Any result but SQLITE_OK fails the write. */
-void log_vfs_watch_pages(struct log_vfs *vfs, int (*watch)(void *ctx, uint32_t page), void *ctx);
+typedef int log_page_fn(void *ctx, uint32_t page, bool ends_commit);
+void log_vfs_watch_pages(struct log_vfs *vfs, log_page_fn *watch, void *ctx);
 /* The errno behind the error code that db has just given, whichever VFS it uses; 0: unknown. */
 int log_vfs_errno(sqlite3 *db, int code);
 const char *log_vfs_name(const struct log_vfs *vfs);

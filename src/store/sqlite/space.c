@@ -65,8 +65,8 @@ static void take_ahead(struct engine_sqlite *e, int64_t end)
         take(e, end);
 }
 
-/* A power failure may have undone the filling of holes whose pages are in the log. A checkpoint
- * allocates them again, before other services can take the space. */
+/* A restored copy may have holes whose pages are in the log. A checkpoint allocates them, before
+ * other services can take the space. */
 static int open_holes(struct engine_sqlite *e)
 {
     int rc = free_pages_find_holes(e);

@@ -28,6 +28,7 @@ struct holes {
     struct bitmap pages; /* that may have no disk blocks */
     uint32_t next_trunk; /* whose leaves are being returned; 0: none */
     int64_t trunks_left; /* at most */
+    bool has_unflushed_fills;
 };
 
 /* The free space that one of the store's files occupies on the disk, in octets. */
@@ -178,7 +179,7 @@ int free_pages_return_batch(struct engine_sqlite *e);
 /* Fills holes until the next wanted octets that SQLite takes from the freelist are allocated. */
 int free_pages_fill_ahead(struct engine_sqlite *e, int64_t free_pages, int64_t wanted);
 /* For log_vfs_watch_pages(). */
-int free_pages_before_logging(void *engine, uint32_t page);
+int free_pages_before_logging(void *engine, uint32_t page, bool ends_commit);
 
 /* ---- reclaim.c: when space is returned to the file system */
 /* Does one batch of that work, and sets *more if there may be another. */

@@ -459,6 +459,31 @@ static void any_step_may_crash(void **state)
     }
 }
 
+/* The log has pages that were holes. Other services fill the disk before the store is opened. */
+static void queue_drains_after_a_power_cut_on_a_full_disk(void **state)
+{
+    enum { COUNT = 160 };
+
+    (void)state;
+    for (uint64_t seed = 1; seed <= 12; seed++) {
+        const int group = seed % 3 ? 10 : COUNT;
+        struct world w;
+
+        begin_after_backlog(&w, seed);
+        let_time_pass(&w);
+        start_again(&w); /* This flushes the holes. */
+        assert_int_equal(queue_more(&w, LATER, COUNT / group, group), COUNT);
+        sim_disk_cut(w.disk);
+        sim_disk_set_capacity(w.disk, sim_disk_used(w.disk));
+        start_again(&w);
+        assert_later_mail(&w, COUNT);
+        for (int n = 0; n < COUNT; n++)
+            send_with_tracking(&w, LATER + 2 * n);
+        assert_kept_mail(&w);
+        world_free(&w);
+    }
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -472,6 +497,7 @@ int main(void)
         cmocka_unit_test(mail_may_come_and_go_in_one_commit),
         cmocka_unit_test(mail_may_overtake_the_returning),
         cmocka_unit_test(any_step_may_crash),
+        cmocka_unit_test(queue_drains_after_a_power_cut_on_a_full_disk),
     };
 
     memset(text, 'x', SMALL_OCTETS);
