@@ -18,6 +18,7 @@ enum {
     FAILURES_TOLD = 5,    /* failures in a row are reported; any outage or lock causes a few */
     DOOMED_PORTION = 32,  /* chunks */
     MEASURING_SHARE = 50, /* measuring free space takes at most 1/50 of the time */
+    RARE_ROUNDS = 15,     /* work that is not urgent is done once in so many rounds */
 };
 
 /* ---- space ----------------------------------------------------------------------------------- */
@@ -147,7 +148,6 @@ static int vacuum(struct engine_pg *e, int64_t *last_horizon)
 
 /* The tables of messages that were mostly empty at the last look, as a list for VACUUM. */
 struct sparse_tables {
-    unsigned rounds;
     char names[64];
 };
 
@@ -161,12 +161,8 @@ static int truncate_sparse_tables(struct engine_pg *e, struct sparse_tables *las
             " WHERE oid IN ('objects'::regclass, 'chunks'::regclass)"
             " AND pg_table_size(oid) > 16 * 1024 * 1024"
             " + 4096 * (pg_stat_get_live_tuples(oid) + pg_stat_get_live_tuples(reltoastrelid))"};
-    enum { ROUNDS_BETWEEN_LOOKS = 15 };
     struct pg_connection *conn = &e->maintenance.conn;
     char sql[128];
-
-    if (++last->rounds % ROUNDS_BETWEEN_LOOKS != 0)
-        return X4_OK;
     PGresult *rows;
     const int rc = pg_run(conn, &sparse, NULL, &rows);
     const struct slice names = pg_octets(&(struct pg_row){.rows = rows});
@@ -179,6 +175,23 @@ static int truncate_sparse_tables(struct engine_pg *e, struct sparse_tables *las
     snprintf(sql, sizeof(sql), "VACUUM (SKIP_LOCKED, TRUNCATE) %s", last->names);
     pg_send_once(conn, sql);
     return pg_commit(conn, NULL);
+}
+
+/* Removes the totals of empty mailboxes, because they would keep the name of an erased person.
+ * Only locked rows that add up to zero are deleted, so no sum changes, whatever others commit. */
+static int remove_empty_totals(struct engine_pg *e)
+{
+    static const struct pg_statement remove = {
+        "", "WITH locked AS MATERIALIZED (SELECT * FROM totals WHERE mailbox IN"
+            "  (SELECT mailbox FROM totals GROUP BY mailbox HAVING SUM(entries) = 0)"
+            "  FOR UPDATE SKIP LOCKED)"
+            " DELETE FROM totals WHERE (mailbox, part) IN (SELECT mailbox, unnest(array_agg(part))"
+            "  FROM locked GROUP BY mailbox"
+            "  HAVING SUM(entries) = 0 AND SUM(unread) = 0 AND SUM(octets) = 0)"};
+
+    if (e->schema_version < SQL_SHARED_TOTALS_SCHEMA) /* Needed beside 0.8. */
+        return X4_OK;
+    return pg_run(&e->maintenance.conn, &remove, NULL, NULL);
 }
 
 /* ---- the thread ------------------------------------------------------------------------------ */
@@ -198,6 +211,7 @@ static int open_connection(struct engine_pg *e)
 
 /* What a round leaves for the next. */
 struct progress {
+    unsigned rounds;
     struct pg_lookback doomed;
     int64_t vacuum_horizon;
     struct sparse_tables sparse;
@@ -205,14 +219,17 @@ struct progress {
 
 static int run_round(struct engine_pg *e, struct progress *progress, int64_t *more)
 {
+    const bool is_rare_round = ++progress->rounds % RARE_ROUNDS == 0;
     int rc = remove_doomed(e, &progress->doomed, more);
 
     if (!rc)
         rc = pg_repair_sequences(&e->maintenance.conn, NULL);
     if (!rc)
         rc = vacuum(e, &progress->vacuum_horizon);
-    if (!rc && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
+    if (!rc && is_rare_round && !pg_condition(&e->base, DATABASE_OLD_SNAPSHOT, NULL, 0))
         rc = truncate_sparse_tables(e, &progress->sparse);
+    if (!rc && is_rare_round)
+        rc = remove_empty_totals(e);
     if (!rc)
         rc = pg_upgrade(&e->maintenance.conn, &pg_schema);
     if (!rc)

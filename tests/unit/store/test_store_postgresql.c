@@ -396,6 +396,30 @@ static void files_shrink_after_a_backlog(void **state)
     assert_sound(a);
 }
 
+/* Each round queues a long message, and sends the one before it, so the table is never empty. */
+static void files_shrink_while_mail_flows(void **state)
+{
+    const char *size = "SELECT pg_table_size('chunks')";
+    const int64_t deadline_ms = clock_ms() + 120 * 1000;
+    int64_t id = 2;
+
+    (void)state;
+    put_large(a, 1, 1, 60 * MIB);
+    put_large(a, id, id, 2 * LIMIT_CHUNK);
+    assert_true(server_sql(size) > 60 * MIB);
+    fixture_reopen(a);
+    COMMIT_OK(a, store_end_item(txn, 1, 1));
+    for (; server_sql(size) > 20 * MIB; id++) {
+        assert_true(clock_ms() < deadline_ms);
+        put_large(a, id + 1, id + 1, 2 * LIMIT_CHUNK);
+        COMMIT_OK(a, store_end_item(txn, id, id));
+        pg_wake_thread(&engine_of(a)->maintenance);
+    }
+    assert_int_equal(count_items(a), 1);
+    assert_int_equal(begun[DATABASE_UNKEPT], 0);
+    assert_sound(a);
+}
+
 static void an_old_snapshot_is_told_once(void **state)
 {
     char text[ENGINE_TEXT];
@@ -543,6 +567,7 @@ int main(int argc, char **argv)
         ON_SERVER(an_object_goes_when_two_end_its_items_at_once),
         ON_SERVER(space_comes_back_although_the_files_stay_long),
         ON_SERVER(files_shrink_after_a_backlog),
+        ON_SERVER(files_shrink_while_mail_flows),
         ON_SERVER(an_old_snapshot_is_told_once),
         ON_SERVER(a_shared_content_stays_for_its_other_object),
         ON_SERVER(plans_made_for_empty_tables_suit_full_ones),

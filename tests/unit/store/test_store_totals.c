@@ -249,6 +249,30 @@ static void no_commit_waits_for_the_totals_of_another(void **state)
     assert_sound(f);
 }
 
+#define ROWS_OF(name) "SELECT COUNT(*) FROM totals WHERE mailbox = '/cn=" name "'"
+
+/* Anna and Bert each get two rows that add up to zero, but another session holds one of Bert's. */
+static void the_totals_of_an_empty_mailbox_are_removed(void **state)
+{
+    (void)state;
+    store_set_upkeep(f->store, false);
+    COMMIT_OK(f, put(txn, 1, SHORT, ANNA); put(txn, 2, SHORT, BERT);
+              put(txn, 3, LONG, SLICE_LIT("/cn=carl")));
+    server_sql("BEGIN; SELECT 1 FROM totals FOR UPDATE");
+    COMMIT_OK(f, store_delete_delivery(txn, 1, SHORT); store_delete_delivery(txn, 2, SHORT));
+    server_sql("COMMIT");
+    assert_int_equal(server_sql(ROWS_OF("anna")), 2);
+    server_sql("BEGIN; SELECT 1 FROM totals WHERE mailbox = '/cn=bert' AND entries = 1 FOR UPDATE");
+    AWAIT((let_maintenance_work(), server_sql(ROWS_OF("anna")) == 0));
+    assert_int_equal(server_sql(ROWS_OF("bert")), 2);
+    server_sql("COMMIT");
+    AWAIT((let_maintenance_work(), server_sql(ROWS_OF("bert")) == 0));
+    COMMIT_OK(f, put(txn, 4, SHORT, ANNA));
+    assert_string_equal(total_of(ANNA), "1 1 3");
+    assert_string_equal(total_of(SLICE_LIT("/cn=carl")), "1 1 10");
+    assert_sound(f);
+}
+
 /* The step is interrupted after each of its statements, and mail comes and goes in between. */
 static void the_upgrade_counts_what_changes_meanwhile(void **state)
 {
@@ -344,6 +368,7 @@ int main(void)
     static const struct CMUnitTest on_server[] = {
         ON_DISK(the_check_finds_wrong_totals),
         ON_DISK(no_commit_waits_for_the_totals_of_another),
+        ON_DISK(the_totals_of_an_empty_mailbox_are_removed),
         ON_DISK(the_upgrade_counts_what_changes_meanwhile),
         ON_DISK(a_copy_without_its_totals_is_recounted),
         ON_DISK(tables_without_a_trigger_are_refused),
