@@ -137,10 +137,13 @@ int store_find_digests(struct store *store, const struct slice *digests, size_t 
 /* ---- tracking -------------------------------------------------------------------------------- */
 
 struct track_reading {
+    struct store *store;
+    const struct store_tracks_wanted *wanted;
     store_tracks_fn *each;
     void *ctx;
     size_t index;
     bool go_on;
+    int error;
 };
 
 static bool pass_track(void *ctx, const struct store_track *track)
@@ -151,18 +154,24 @@ static bool pass_track(void *ctx, const struct store_track *track)
     return r->go_on;
 }
 
+static void read_tracks(void *ctx)
+{
+    struct track_reading *r = ctx;
+
+    for (; !r->error && r->go_on && r->index < r->wanted->count; r->index++)
+        r->error = store_scan_track_after(r->store, r->wanted->mts_ids[r->index],
+                                          r->index ? 0 : r->wanted->after, pass_track, r);
+}
+
 int store_scan_tracks(struct store *store, const struct store_tracks_wanted *wanted,
                       store_tracks_fn *each, void *ctx)
 {
-    struct track_reading r = {.each = each, .ctx = ctx, .go_on = true};
-    int rc = X4_OK;
+    struct track_reading r = {store, wanted, each, ctx, .go_on = true};
 
     if (batch_ops(store) && wanted->count)
         return batch_ops(store)->scan_tracks(engine_to_read(store), wanted, each, ctx);
-    for (; !rc && r.go_on && r.index < wanted->count; r.index++)
-        rc = store_scan_track_after(store, wanted->mts_ids[r.index], r.index ? 0 : wanted->after,
-                                    pass_track, &r);
-    return rc;
+    store_read_together(store, read_tracks, &r);
+    return r.error;
 }
 
 static bool take_one(void *ctx, const struct store_track *track)

@@ -5,12 +5,14 @@
 
 #include "base/error.h"
 #include "base/json.h"
+#include "conf/document/compact_json.h"
 #include "management/common/task.h"
 
 void control_print(json_t *element, bool *any, struct buf *out)
 {
     buf_text(out, *any ? "," : "");
-    x4_json_print_new(element, out);
+    compact_json_print(element, out);
+    json_decref(element);
     *any = true;
 }
 

@@ -190,11 +190,15 @@ static bool may_have_outcome(struct tracking_search *t, const struct filter_term
         return true;
     if (traits->matches_overdue && track_requests_report(&arrival->record))
         return true;
+    /* No record says that a recipient is pending, so that outcome needs no clue. */
+    if (!traits->matches_pending && !clues_are_in(clues, arrival->others))
+        return false;
+    const struct skimmed skimmed = skim_outcomes(arrival);
+
     /* Every local list is a clue, but most have reached all their members. */
-    if (clues_are_in(clues, arrival->others))
-        return traits->matches_success || !skim_outcomes(arrival).has_only_succeeded;
-    /* No record says that a recipient is pending. */
-    return traits->matches_pending && !skim_outcomes(arrival).are_all_served;
+    if (skimmed.has_only_succeeded && !traits->matches_success)
+        return false;
+    return !skimmed.are_all_served || clues_are_in(clues, arrival->others);
 }
 
 static bool may_have_subject(struct search *s, const struct filter_term *term,

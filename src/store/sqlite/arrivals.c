@@ -13,18 +13,17 @@ struct joined_arrival {
     size_t other_count;
 };
 
-/* The other record's columns follow those of the arrival, and are NULL if there is no such record.
- */
-static void add_other(struct joined_arrival *j, const struct query *q)
+/* The other record's columns begin at `first`, and are NULL if there is no such record. */
+static void add_other(struct joined_arrival *j, const struct query *q, int first)
 {
-    const struct slice mts_id = query_get(q, q->column);
+    const struct slice mts_id = query_get(q, first);
 
     if (!slice_present(mts_id))
         return;
     if (!slice_eq(mts_id, j->arrival.record.mts_id))
         buf_u8(&j->others, '?');
-    buf_slice(&j->others, query_get(q, q->column + 1));
-    buf_slice(&j->others, query_get(q, q->column + 2));
+    buf_slice(&j->others, query_get(q, first + 1));
+    buf_slice(&j->others, query_get(q, first + 2));
     buf_u8(&j->others, '\n');
     j->other_count++;
 }
@@ -42,12 +41,12 @@ static int read_arrival(struct joined_arrival *j, struct query *q, bool *has_row
                         &j->arrival.record);
     if (error)
         return error;
-    add_other(j, q);
+    const int first_of_other = q->column;
+
+    add_other(j, q, first_of_other);
     while ((*has_row = query_row(q)) && query_get_int(q, 0) == j->arrival.record.number &&
-           j->other_count < STORE_OTHERS_LIMIT) {
-        query_take(q, &record_track, &record);
-        add_other(j, q);
-    }
+           j->other_count < STORE_OTHERS_LIMIT)
+        add_other(j, q, first_of_other);
     j->arrival.others = buf_view(&j->others);
     j->arrival.has_all_others = j->other_count < STORE_OTHERS_LIMIT && !j->others.error;
     return q->error;

@@ -124,12 +124,26 @@ int conn_refuse(struct conn *c, int error, const char *what, int64_t id)
     return error;
 }
 
+/* The SQL function local_id(), which is much faster than INSTR() and SUBSTR(). The schema must not
+ * use it, so that other programs can open the database. */
+static void local_id(sqlite3_context *call, [[maybe_unused]] int count, sqlite3_value **values)
+{
+    const void *text = sqlite3_value_blob(values[0]);
+    const struct slice id =
+        store_local_id(slice_make(text ? text : "", (size_t)sqlite3_value_bytes(values[0])));
+
+    sqlite3_result_text(call, (const char *)id.p, (int)id.len, SQLITE_TRANSIENT);
+}
+
 int conn_open(struct conn *c, const char *path, const char *vfs, int flags, const char *setup)
 {
     int rc;
 
     *c = (struct conn){.db = NULL};
     rc = sqlite3_open_v2(path, &c->db, flags | SQLITE_OPEN_NOMUTEX, vfs);
+    if (rc == SQLITE_OK)
+        rc = sqlite3_create_function(c->db, "local_id", 1, SQLITE_UTF8 | SQLITE_DETERMINISTIC, NULL,
+                                     local_id, NULL, NULL);
     if (rc != SQLITE_OK) {
         rc = conn_error(c);
     } else {

@@ -208,7 +208,7 @@ STATEMENT(SQL_SCAN_ARRIVALS,
     "SELECT id, {track}, '' FROM track WHERE id < $1 AND " SQL_IS_ARRIVAL " ORDER BY id DESC")
 STATEMENT(SQL_SCAN_ARRIVALS_WITH_OTHERS,
     "SELECT a.id, {track:a.#}, o.mts_id, o.action, o.detail FROM track a LEFT JOIN track o"
-    " ON " LOCAL_ID_OF("o.mts_id") " = SUBSTR(a.mts_id, INSTR(a.mts_id, ';') + 1) AND o.id <> a.id"
+    " ON " LOCAL_ID_OF("o.mts_id") " = local_id(a.mts_id) AND o.id <> a.id"
     " WHERE a.id < $1 AND a." SQL_IS_ARRIVAL " ORDER BY a.id DESC")
 STATEMENT(SQL_SCAN_EVENTS_AFTER, EVENTS " WHERE seq > $1 ORDER BY seq")
 STATEMENT(SQL_SCAN_EVENTS_LAST,

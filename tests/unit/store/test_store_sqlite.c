@@ -495,14 +495,15 @@ static void database_without_tables_is_brought_up_to_date(void **state)
 static void parameters_are_numbered_in_the_order_of_their_use(void **state)
 {
     struct fixture *f = *state;
-    sqlite3 *db = NULL;
+    struct conn c;
 
-    assert_int_equal(sqlite3_open(fixture_path(f, "store.db"), &db), SQLITE_OK);
+    assert_int_equal(conn_open(&c, fixture_path(f, "store.db"), NULL, SQLITE_OPEN_READWRITE, ""),
+                     X4_OK);
     for (int id = 0; id < SQL_COUNT; id++) {
         sqlite3_stmt *stmt = NULL;
 
         assert_non_null(sql_text[id]);
-        assert_int_equal(conn_prepare(&(struct conn){db}, sql_text[id], 0, &stmt), X4_OK);
+        assert_int_equal(conn_prepare(&c, sql_text[id], 0, &stmt), X4_OK);
         for (int i = 1; i <= sqlite3_bind_parameter_count(stmt); i++) {
             char want[16];
 
@@ -511,7 +512,7 @@ static void parameters_are_numbered_in_the_order_of_their_use(void **state)
         }
         sqlite3_finalize(stmt);
     }
-    sqlite3_close(db);
+    conn_close(&c);
 }
 
 /* ---- damage ---------------------------------------------------------------------------------- */
