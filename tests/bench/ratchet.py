@@ -32,13 +32,14 @@ STOPPED_CLOCK = pathlib.Path(__file__).with_name('stopped_clock.c')
 # To accept the cost of a change, raise the job's value and give the reason. A negative value keeps a gain
 # over the last release. Reset all values to 0.03 after the next release.
 ALLOWED_GROWTH = {'relay-1KiB': 0.03, 'relay-1MiB': 0.03, 'import': 0.03, 'start': 0.03,
-                  'quota': -0.75, 'display-name': -0.55, 'leave': -0.55, 'tracking-search': -0.15,
-                  'eml': -0.2, 'change': -0.93, 'list-quota': -0.52, 'outcome-search': -0.54,
-                  'connector-search': -0.75}
+                  'quota': -0.75, 'display-name': -0.55, 'leave': -0.55, 'tracking-search': -0.34,
+                  'eml': -0.2, 'change': -0.93, 'list-quota': -0.52, 'outcome-search': -0.64,
+                  'connector-search': -0.81, 'alias': -0.97}
 RELAYED = {KIB: 150, MIB: 6}  # messages of each size
 QUEUED, MAILBOXES = 30000, 500
 PEOPLE, TRACKED, STORED, TEXT_LINES = 5000, 1000, 1000, 3000  # of the site that has been in use
 CONNECTORS = 500  # while a mailbox is changed
+ALIASES = 3000
 MEMBERS, TO_LIST, PENDING = 100, 10, 500  # of the site with a list
 PORTION = 32 * KIB
 # Callgrind would count "rep movsb" once for each octet, and copies would then outweigh all else.
@@ -158,6 +159,20 @@ def count_change(daemon: Counted) -> int:
     return daemon.count('change')
 
 
+def count_alias(daemon: Counted) -> int:
+    """A new alias, beside many others. It needs the gateway of count_change()."""
+    from harness import gateway
+    mta, user = daemon.relay.mta, daemon.relay.sink.user
+    objects = {f'{gateway.gateway_dn(mta.place)}/cn=Aliases/cn=a{n}':
+               {'internet-address': f'a{n}@{gateway.DOMAIN}', 'or-address': user(f'a{n}')}
+               for n in range(ALIASES)}
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+    mta.ctl('add', 'alias', f'first@{gateway.DOMAIN}', user('first'))
+    daemon.count()
+    mta.ctl('add', 'alias', f'second@{gateway.DOMAIN}', user('second'))
+    return daemon.count('alias')
+
+
 def count_jobs(relay: x400.Relay, build: pathlib.Path, jobs: Jobs) -> Iterator[tuple[str, int]]:
     """Each job runs with its first argument to prepare its statements, and is counted with its second."""
     from harness.mta import wait_for
@@ -229,6 +244,7 @@ def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path)
         yield from count_relaying(daemon)
         yield 'import', count_import(daemon)
         yield 'change', count_change(daemon)
+        yield 'alias', count_alias(daemon)
     relay, used = x400.Relay(clients, scratch / 'start', 1), x400.Relay(clients, scratch / 'used')
     relay.daemon = used.daemon = build / start.DAEMON  # An older x400d may not be able to open a newer store.
     start.fill(relay, QUEUED)
