@@ -345,7 +345,7 @@ OF_HARDSHIPS = {
     },
     'team': {
         'a team cannot stand in for its member': [
-            ('src/mta/decide/list_deputy.c', 'return taker != MTA_NO_TAKER;', 'return false;')],
+            ('src/mta/decide/list_deputy.c', 'return taker != NO_TAKER;', 'return false;')],
     },
     'users': {
         "a user's repeated submission is a new message": [

@@ -70,7 +70,7 @@ static uint64_t length_of(const struct mta_delivery *d)
 {
     const struct mts_envelope *env = mts_apdu_envelope(d->apdu);
 
-    if (!d->test_only || !env)
+    if (d->apdu->which != MTS_PROBE + 1)
         return d->content_len;
     return env->content_length.present ? (uint64_t)env->content_length.value : 0; /* R5.2 */
 }

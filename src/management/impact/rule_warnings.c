@@ -408,7 +408,7 @@ void rule_warn_of_sample(struct rule_trial *t, const struct rule_party *sender,
         check_disclosure(t, sender, recipient, end);
         if (!end->is_after_watched || !end->why)
             continue;
-        if (end->obstacle == MTA_OBSTACLE_LOOP && !t->has_warned_of_loop) {
+        if (end->obstacle == MTA_OBSTACLE_LOOP && !end->is_copy && !t->has_warned_of_loop) {
             WARN(t,
                  "mail for %s will bounce, because redirecting it to %s leads to a loop. Choose "
                  "another target, or change the forwarding or rule that sends the mail back",

@@ -88,14 +88,14 @@ static struct row route(struct expansion *w, const struct level *at, const struc
 {
     struct mta_route_question q = at->question;
     struct mta_route_resolved f;
-    const struct mta_route_explained *e = &f.route;
+    const struct mta_route_explained *e = &f.end.route;
     const char *why;
 
     if (w->chosen_at != at)
         w->choices = (struct mta_choices){.arena = &w->portion};
     w->chosen_at = at;
     q.to = to;
-    w->error = mta_route_resolve_with_rules(&w->lookups, q, arena, &f);
+    w->error = mta_route_resolve(&w->lookups, q, arena, &f);
     if (w->error)
         return (struct row){.outcome = FAILS};
     if (e->no_route)

@@ -104,7 +104,7 @@ static json_t *answer_json(const char *address, const struct or_address *parsed,
                                             [MTA_OBSTACLE_RELAY] = "relay-denied",
                                             [MTA_OBSTACLE_SIZE] = "restricted",
                                             [MTA_OBSTACLE_OTHER] = NULL};
-    const struct mta_route_explained *e = &f->route;
+    const struct mta_route_explained *e = &f->end.route;
     const char *local = e->list ? e->list : e->mailbox;
     const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
     const bool is_certain = !may_be_redirected(f);
@@ -115,8 +115,8 @@ static json_t *answer_json(const char *address, const struct or_address *parsed,
         "address", address, "normal-form", control_address(parsed), "candidates", explained_json(e),
         "chosen", e->no_route ? NULL : chosen, "mailbox", e->mailbox, "list", e->list, "no-route",
         e->no_route, "redirections", redirections_json(f), "default-recipient",
-        f->default_recipient, "unknown", is_certain && e->is_unknown ? json_true() : NULL,
-        "obstacle", is_certain ? obstacles[f->obstacle] : NULL, "copy-to", f->copy_to, "outage",
+        f->end.default_recipient, "unknown", is_certain && e->is_unknown ? json_true() : NULL,
+        "obstacle", is_certain ? obstacles[f->end.obstacle] : NULL, "copy-to", f->copy_to, "outage",
         outage_json(e), "rules", rules_json(f, false), "possible-rules", rules_json(f, true));
 }
 
@@ -129,14 +129,15 @@ static json_t *prospect(const char *outcome, json_t *why)
  * of a gateway only when it has mail for that gateway, so its own reports are consulted too. */
 static json_t *prospect_json(struct control *c, const struct mta_route_resolved *f)
 {
-    const struct mta_route_explained *e = &f->route;
+    const struct mta_route_explained *e = &f->end.route;
     const char *connector = e->chosen >= 0 ? e->candidate[e->chosen].connector : NULL;
 
     if (f->originator_refusal)
         return prospect("bounces", json_string("the originator is not among the originators of "
                                                "the inbound connector"));
     if (e->no_route)
-        return prospect(f->default_recipient ? "redirected" : "bounces", json_string(e->no_route));
+        return prospect(f->end.default_recipient ? "redirected" : "bounces",
+                        json_string(e->no_route));
     for (size_t i = 0; i < f->rule_count; i++) {
         const struct conf_rule *rule = f->rules[i].rule;
 
@@ -197,7 +198,7 @@ static void add_edition(const struct route_request *q, json_t *json)
 static int follow_mail(struct route_request *q, struct arena *arena,
                        struct mta_route_resolved *followed, struct mta_forecast *forecast)
 {
-    const int error = mta_route_resolve_with_rules(&q->lookups, q->question, arena, followed);
+    const int error = mta_route_resolve(&q->lookups, q->question, arena, followed);
 
     if (error || !q->wants_forecast)
         return error;
@@ -210,8 +211,8 @@ static int end_at_gateway(const struct route_request *q, const struct gateway_en
                           struct mta_forecast *forecast)
 {
     *followed = (struct mta_route_resolved){
-        .route = {.chosen = -1, .no_route = entry->refusal, .is_unknown = entry->is_unknown},
-        .obstacle = entry->is_unknown ? MTA_NO_OBSTACLE : MTA_OBSTACLE_RESTRICTED};
+        .end.route = {.chosen = -1, .no_route = entry->refusal, .is_unknown = entry->is_unknown},
+        .end.obstacle = entry->is_unknown ? MTA_NO_OBSTACLE : MTA_OBSTACLE_RESTRICTED};
     forecast->ends = arena_alloc(arena, sizeof(*forecast->ends));
     if (!forecast->ends)
         return X4_ENOMEM;
@@ -242,8 +243,8 @@ static int try_answer(struct route_request *q, struct arena *arena, json_t **out
         json_object_set_new(*out, "refused-by-gateway", json_true());
     if (entry.caveat)
         json_object_set_new(*out, "caveat", json_string(entry.caveat));
-    if (!followed.route.no_route && followed.route.chosen >= 0)
-        json_object_set_new(*out, "sending", json_boolean(followed.route.is_sending));
+    if (!followed.end.route.no_route && followed.end.route.chosen >= 0)
+        json_object_set_new(*out, "sending", json_boolean(followed.end.route.is_sending));
     if (followed.originator_refusal)
         json_object_set_new(*out, "originator-refused", json_true());
     if (q->wants_forecast)

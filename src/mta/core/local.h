@@ -19,7 +19,7 @@ struct mta_delivery {
     uint32_t recipient; /* index in the envelope; 0 for a report */
     uint64_t content_len;
     int64_t now_ms;
-    bool test_only;   /* a probe: only check whether it could be delivered */
+    bool test_only;   /* a probe or a dry run: only check whether it could be delivered */
     bool no_limits;   /* a dead letter: ignore the mailbox's limits */
     bool is_borrowed; /* the originator address is spoofed */
 };

@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Processes an accepted object: the tests of R2.1 in their order, then a decision for each
- * recipient that this MTA is responsible for. Put a new test into routing/admission.c, so that
- * route queries and previews apply it too. */
+ * recipient that this MTA is responsible for. Route queries and previews run this code
+ * too, as a dry run (work/dry_run.h). */
 #include "mta/decide/redirect.h"
 #include "mta/dedup/resend.h"
 #include "mta/retain/track.h"
 #include "mta/routing/former_holder.h"
 #include "mts/label.h"
 
+#include "mta/decide/admission.h"
 #include "mta/decide/decide.h"
 #include "mta/decide/mail_rules.h"
 #include "mta/decide/trace_loop.h"
 #include "mta/dedup/dedup.h"
 #include "mta/loops/hidden_loops.h"
 #include "mta/report/report.h"
-#include "mta/routing/admission.h"
 #include "mta/routing/name_owner.h"
 #include "mta/routing/routing.h"
 
@@ -23,24 +23,19 @@ static size_t recipient_count(const struct mta_work *w)
     return mta_work_envelope(w)->recipients.count;
 }
 
-static void log_unsupported(struct mta_work *w, const struct mta_refusal *r, const char *function)
+/* Returns true if a test has failed, and logs the extension that was the cause. */
+static bool is_refused(struct mta_work *w, const struct mta_refusal *r, const char *function)
 {
     struct buf name;
 
     if (!r->unsupported)
-        return;
+        return r->text != NULL;
     buf_init(&name, LIMIT_EVENT_TEXT);
     mts_extension_print_id(r->unsupported, &name);
     MTA_WORK_EVENT(w, EVENT_CRITICAL_UNSUPPORTED, EV_STR("mts-id", w->mts_id),
                    EV_SLICE("extension", buf_view(&name)), EV_STR("function", function));
     buf_free(&name);
-}
-
-/* Returns true if a test has failed, and logs the extension that was the cause. */
-static bool is_refused(struct mta_work *w, const struct mta_refusal *r, const char *function)
-{
-    log_unsupported(w, r, function);
-    return r->text != NULL;
+    return true;
 }
 
 /* ---- tests of the whole object; each says whether it ends here ------------------------------- */
@@ -82,8 +77,14 @@ static bool is_inadmissible(struct mta_work *w, const struct mta_tested_message 
 
 /* ---- recipients ------------------------------------------------------------------------------ */
 
-static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *v, const char *dn)
+static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *v,
+                      const struct conf_object *mailbox)
 {
+    const struct mta_step step = {MTA_STEP_DELIVERED, i, .object = mailbox};
+    const char *dn = mailbox->dn;
+
+    if (mta_dry_run_observe(w, &step) && mta_dry_run_has_one_path(w))
+        return;
     mta_dedup_note_delivered(w, i);
     mta_redirect_note_end(w, i);
     mta_dedup_note_deputy_copy(w, i);
@@ -97,6 +98,8 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
     }
     mta_dedup_note_copy(w, i, dn, false);
     mta_dedup_note_other_name(w, i, dn);
+    if (w->dry_run)
+        return;
     w->deliveries++;
     w->root->counters->delivered++;
     mta_bounce_note_delivery(w, dn);
@@ -113,6 +116,8 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
 /* Lists and deputies may lead to one mailbox in several ways. */
 static bool has_message(struct mta_work *w, uint32_t i, const char *dn)
 {
+    if (mta_dry_run_has_one_path(w))
+        return false;
     return mta_dedup_has_copy(w, i, dn) || mta_dedup_has_under_other_name(w, i, dn);
 }
 
@@ -154,7 +159,7 @@ static bool try_delivery(struct mta_work *w, uint32_t i, const struct conf_objec
     }
     local->deliver(local->ctx, mailbox, &d, v);
     if (v->delivered)
-        delivered(w, i, v, dn);
+        delivered(w, i, v, mailbox);
     return v->delivered;
 }
 
@@ -169,7 +174,9 @@ static void deliver(struct mta_work *w, uint32_t i, const struct conf_object *ma
         mta_end_circle(w, i);
     } else if (try_delivery(w, i, mailbox, &v) && is_copied) {
         mta_dedup_note_kept(w, i, mailbox->dn);
-        mta_redirect_copy(w, i, screened->deputy);
+        mta_dry_run_observe(w, &(struct mta_step){MTA_STEP_COPIED, i, .address = screened->deputy});
+        if (mta_dry_run_may_branch(w))
+            mta_redirect_copy(w, i, screened->deputy);
     } else if (!v.delivered) {
         v.deputy = screened->deputy;
         mta_redirect_or_fail(w, i, &v);
@@ -182,7 +189,7 @@ static void to_mailbox(struct mta_work *w, uint32_t i, const struct conf_object 
     const struct mta_local *local = &w->mta->local;
     const char *dn = mailbox->dn;
     struct mta_verdict v;
-    struct mta_lookups *lookups = mta_work_lookups(w);
+    struct mta_lookups *lookups = mta_work_quotas(w);
     int error;
 
     lookups->ignores_default_quota = mta_is_distress_traffic(w);
@@ -338,22 +345,25 @@ static void to_connector(struct mta_work *w, uint32_t i, const struct mta_destin
 static void decide_without_mailbox(struct mta_work *w, uint32_t i,
                                    const struct mta_destination *destination)
 {
-    struct mta_disposition d;
-    const int error = mta_find_disposition(w->mta->settings, mta_work_fields(w, i), w->arena, &d);
+    const struct mts_recipient *recipient = mta_work_fields(w, i);
+    const struct mta_refusal r = mta_test_transfer(recipient);
+    struct mta_party party = {.object = NULL};
+    struct mta_verdict forwarding;
 
-    if (error) {
-        w->error = error;
+    if (is_refused(w, &r, "transfer")) {
+        mta_fail_recipient(w, i, r.reason, r.diagnostic, r.text);
         return;
     }
-    switch (d.action) {
-    case MTA_REFUSE:
-        log_unsupported(w, &d.refusal, "transfer");
-        mta_fail_recipient(w, i, d.refusal.reason, d.refusal.diagnostic, d.refusal.text);
-        break;
-    case MTA_EXPAND_LIST: mta_expand(w, i, d.object); break;
-    case MTA_FORWARD_TO_CONTACT: mta_redirect_or_fail(w, i, &d.forwarding); break;
-    case MTA_RELAY: to_connector(w, i, destination); break;
-    }
+    if (w->mta->settings->has_lists || w->mta->settings->has_contacts)
+        party = mta_work_party(w, &recipient->name);
+    if (w->error)
+        return;
+    if (mta_party_is_list(&party))
+        mta_expand(w, i, party.object);
+    else if (mta_party_forwards(&party, &forwarding))
+        mta_redirect_or_fail(w, i, &forwarding);
+    else if (!mta_dry_run_observe(w, &(struct mta_step){MTA_STEP_RELAYED, i}))
+        to_connector(w, i, destination);
 }
 
 void mta_decide_recipient(struct mta_work *w, uint32_t i)

@@ -29,6 +29,13 @@ int mta_decide_further(struct mta_work *parent, const struct mts_envelope *envel
 int mta_decide_courtesy_copy(struct mta_work *parent, const struct mts_envelope *envelope,
                              const struct conf_object *rule, bool is_circling);
 
+/* ---- dry_run.c ------------------------------------------------------------------------------- */
+
+/* Decides on a hypothetical message (work/dry_run.h). Returns X4_OK or X4_ENOMEM. */
+int mta_dry_run(struct mta_dry_run *run);
+/* Takes the place of the item in which a rule would hold these recipients. */
+void mta_dry_run_hold(struct mta_work *work, const struct mta_recipients *held);
+
 /* ---- circle.c -------------------------------------------------------------------------------- */
 
 /* Counts a recipient that is about to be expanded, redirected or copied. If its content has come

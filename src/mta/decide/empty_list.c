@@ -5,7 +5,6 @@
 #include "mta/decide/decide.h"
 #include "mta/dedup/claim.h"
 #include "mta/dedup/dedup.h"
-#include "mta/routing/admission.h"
 
 static struct mta_claim fact(const char *party, const char *word)
 {
@@ -40,9 +39,8 @@ static bool is_left_out(void *work, const struct mta_party *member)
     return !mta_claim_is_noted(w, fact(member->key, "named"));
 }
 
-static int reaches_nobody(void *work, const struct conf_object *list)
+static int reaches_nobody(struct mta_work *w, const struct conf_object *list)
 {
-    struct mta_work *w = work;
     const struct mta_member_filter filter = {is_left_out, w};
     int result;
 
@@ -58,14 +56,14 @@ static int reaches_nobody(void *work, const struct conf_object *list)
 bool mta_list_is_dead_end(struct mta_work *w, uint32_t recipient, const struct conf_object *list,
                           struct ber_list expansions)
 {
-    const int result = mta_test_empty_list(
-        &(struct mta_list_arrival){.directory = mta_directory(w->mta),
-                                   .list = list,
-                                   .expansions = expansions,
-                                   .is_redirected = mta_is_redirected(w, recipient),
-                                   .reaches_nobody = reaches_nobody,
-                                   .ctx = w});
+    const struct conf_object *outermost = list;
+    int result = reaches_nobody(w, list);
 
+    if (result > 0 && !mta_is_redirected(w, recipient)) {
+        result = mta_list_outermost(mta_directory(w->mta), expansions, &outermost);
+        if (result == X4_OK)
+            result = reaches_nobody(w, outermost);
+    }
     if (result < 0)
         w->error = result;
     return result > 0;

@@ -33,12 +33,14 @@ struct expansion {
 static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *list,
                    int64_t diagnostic, const char *why)
 {
+    /* The details of the restriction are only for operators, who also read the dry runs. */
+    const bool hides_details = diagnostic == MTS_NO_DL_SUBMIT_PERMISSION && !w->dry_run;
+
     MTA_WORK_EVENT(w, EVENT_LIST_REFUSED, EV_STR("mts-id", w->mts_id),
                    EV_STR("originator", mta_work_originator(w)), EV_STR("list", list->dn),
                    EV_STR("detail", why));
-    mta_fail_recipient(
-        w, i, MTS_UNABLE_TO_TRANSFER, diagnostic,
-        diagnostic == MTS_NO_DL_SUBMIT_PERMISSION ? "the sender may not use this list" : why);
+    mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, diagnostic,
+                       hides_details ? "the sender may not use this list" : why);
 }
 
 /* Records that the list has got the message (R4.4b). The work still has the history from before the
@@ -249,7 +251,7 @@ static int copy_for_some(struct mta_work *w, struct expansion *x, struct arena *
     int error = to ? X4_OK : X4_ENOMEM;
 
     envelope.recipients = (struct ber_list){.items = to};
-    for (size_t n = 0; n < count && !error; n++) {
+    for (size_t n = 0; n < count && !error && mta_dry_run_may_branch(w); n++) {
         const char *item = conf_item(x->list, "members", x->next++);
         struct mta_party member;
 
@@ -265,7 +267,7 @@ static int copy_for_some(struct mta_work *w, struct expansion *x, struct arena *
         return error;
     x->served += envelope.recipients.count;
     error = mta_decide_further(w, &envelope, MTS_DL_OPERATION, x->redirectors);
-    if (!error)
+    if (!error && !w->dry_run)
         mta_track_members(w, x->list->dn, &envelope.recipients, is_token_removed(w, x), arena);
     return error;
 }
@@ -308,7 +310,7 @@ static bool step(struct mta_work *w, struct mta_task *task)
     else if (x->next == conf_count(x->list, "members"))
         finish(w, x);
     else
-        return false;
+        return w->dry_run && w->dry_run->is_partial;
     return true;
 }
 
@@ -367,6 +369,8 @@ static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_
     x->passed[x->passed_count++] = x->list->dn;
     x->directory = directory_ref(w->mta->settings->directory);
     mta_work_add_task(w, &x->task);
+    if (w->dry_run) /* No later copy will look for these claims. */
+        return true;
     mta_list_claim_route(w, x->recipient, x->list);
     mta_list_deputy_note_expansion(w, x->recipient, x->list);
     track_expansion(w, x);
@@ -452,6 +456,8 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
             refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, MTA_TO_AN_EMPTY_LIST);
         else if (w->kind == STORE_PROBE)
             answer_probe(w, i, list);
+        else if (mta_dry_run_has_one_path(w))
+            w->dry_run->is_partial = true;
         else if (mta_is_in_circle(w, i, false))
             mta_end_circle(w, i);
         else
@@ -461,6 +467,9 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
 
 void mta_expand(struct mta_work *w, uint32_t i, const struct conf_object *list)
 {
+    if (mta_dry_run_observe(w, &(struct mta_step){MTA_STEP_LIST, i, .object = list}) &&
+        w->dry_run->is_forwarding_only)
+        return;
     if (!mta_list_end_hidden_loop(w, i, list) && !mta_list_deputy_fail_unnamed(w, i, list) &&
         mta_dedup_may_deliver(w, i))
         decide(w, i, list);

@@ -3,6 +3,7 @@
  * non-delivery report. The recipient first gets the chance of an alternate recipient. Its failure
  * is reported only once, however many copies of the message arrive. */
 
+#include "conf/directory/rules/rules.h"
 #include "mta/decide/decide.h"
 #include "mta/decide/redirect.h"
 #include "mta/dedup/dedup.h"
@@ -43,13 +44,16 @@ static struct mts_outcome admit_doubt(struct mta_work *w, struct mts_outcome fai
 static void record(struct mta_work *w, const struct mts_outcome *cause)
 {
     const struct mts_outcome admitted = admit_doubt(w, *cause), *failure = &admitted;
+    const struct conf_rule *rule = w->decide.acting_rule;
     const uint32_t recipient = (uint32_t)failure->recipient;
 
+    if (mta_dry_run_observe(w, &(struct mta_step){MTA_STEP_FAILED, recipient, .failure = failure}))
+        return;
     if (!w->next_history.is_courtesy_copy) /* the recipient itself has the message */
         report(w, failure);
     mta_redirect_note_end(w, recipient);
     w->root->counters->non_delivered++;
-    if (!w->decide.is_rejecting_by_rule)
+    if (!rule || rule->action != CONF_REJECT) /* A rejection is intended, and raises no alert. */
         mta_bounce_note_failure(w, cause);
     mta_track_failed(w, failure);
     MTA_WORK_EVENT(w, EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),

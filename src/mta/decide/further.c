@@ -34,8 +34,9 @@ static int begin_further(struct mta_work *parent, struct further *f)
 
     if (!w)
         return X4_ENOMEM;
-    mta_derive_begin(parent, w, &w->memory, mta_wall(parent->mta));
-    arena_init(w->arena, MTA_ARENA);
+    mta_derive_begin(parent, w, parent->dry_run ? parent->arena : &w->memory,
+                     mta_wall(parent->mta));
+    arena_init(&w->memory, MTA_ARENA);
     memcpy(w->digest, parent->digest, sizeof(w->digest));
     w->stored = f->stored;
     w->routing.redirectors = f->redirectors;
@@ -52,7 +53,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
     w->next_history.borrowed = f->borrowed;
     mta_mail_rules_inherit(w, parent, is_rule_copy || f->stems_from_rule_copy);
     mta_derive_put(parent, w, true);
-    if (is_rule_copy)
+    if (is_rule_copy && !w->dry_run)
         mta_track_arrival(w, (struct mta_submitter){.user = f->submitter}, SLICE_NONE,
                           &(struct ats){.priority = 0});
     return X4_OK;

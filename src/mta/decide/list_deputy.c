@@ -6,8 +6,7 @@
  * Members at other MTAs count as takers until their copies come back; the last copy to come back
  * fails. */
 #include "mta/dedup/claim.h"
-#include "mta/forecast/resolve.h"
-#include "mta/forecast/takers.h"
+#include "mta/routing/routes.h"
 
 #include "conf/directory/rules/rules.h"
 #include "mta/decide/decide.h"
@@ -98,7 +97,7 @@ static void number_return(struct mta_work *w, const struct conf_object *deputy_l
     struct mta_claim claim = led_back(deputy_list, deputy_list->dn);
 
     claim.number = 1;
-    if (!w->mta->node.ops->settles_in_store || !mta_claim_note(w, claim))
+    if (w->dry_run || !w->mta->node.ops->settles_in_store || !mta_claim_note(w, claim))
         return;
     do
         claim.number++;
@@ -134,83 +133,137 @@ static void note_return(struct mta_work *w, uint32_t i, const struct conf_object
     arena_free(&scratch);
 }
 
-/* Behind 1984 P1 a member's copy has no history, so its failure would not reach the list. */
-static enum mta_taker judge_elsewhere(struct mta_work *w, const struct or_address *to)
+/* ---- the search for a taker ------------------------------------------------------------------ */
+
+enum taker { NO_TAKER, TAKER_ELSEWHERE, TAKER_HERE };
+
+struct search {
+    struct mta_work *work;
+    const struct conf_object *lists[MTA_MEMBERS_AT_ONCE]; /* the deputy, and the lists in it */
+    size_t count;
+    size_t returned;  /* the members whose copies are known to have come back */
+    enum taker found; /* the result of following one member */
+};
+
+static enum taker search_later(struct search *s, const struct conf_object *list)
 {
-    return mta_route_address(w, to).to_1984 ? MTA_NO_TAKER : MTA_TAKER_ELSEWHERE;
+    size_t at = 0;
+
+    while (at < s->count && s->lists[at] != list)
+        at++;
+    if (at == s->count && s->count < MTA_MEMBERS_AT_ONCE)
+        s->lists[s->count++] = list;
+    return NO_TAKER;
 }
 
-static enum mta_taker follow_mailbox(struct mta_taker_search *s, const struct mta_party *member,
-                                     struct arena *arena)
+/* Behind 1984 P1 a member's copy has no history, so its failure would not reach the list. */
+static enum taker judge_elsewhere(struct mta_work *w, const struct or_address *to)
 {
-    struct mta_work *w = s->ctx;
-    const struct mta_route_question question = {.to = &member->name.address, .is_brief = true};
-    struct mta_route_resolved f;
+    return mta_route_address(w, to).to_1984 ? NO_TAKER : TAKER_ELSEWHERE;
+}
+
+/* Any end but a list or a connector leaves s->found as it is. */
+static int observe_member(void *search, struct mta_work *dry, const struct mta_step *step)
+{
+    struct search *s = search;
+
+    if (step->kind == MTA_STEP_LIST)
+        s->found = search_later(s, step->object);
+    if (step->kind == MTA_STEP_RELAYED) {
+        const struct mta_route route = mta_route_recipient(dry, step->recipient, "");
+
+        if (route.queue)
+            s->found =
+                judge_elsewhere(s->work, &mta_work_fields(dry, step->recipient)->name.address);
+        else if (route.why == MTA_ROUTE_1984)
+            s->found = NO_TAKER;
+    }
+    return dry->error;
+}
+
+static enum taker follow_mailbox(struct search *s, const struct mta_party *member,
+                                 struct arena *arena)
+{
+    struct mta_work *w = s->work;
+    struct mta_dry_run run = {.observe = observe_member,
+                              .ctx = s,
+                              .arena = arena,
+                              .quotas = mta_work_quotas(w),
+                              .to = &member->name.address,
+                              .is_distress = mta_work_quotas(w)->ignores_default_quota,
+                              .stand_in = w->dry_run ? w->dry_run->stand_in : NULL,
+                              .is_forwarding_only = true};
     int error;
 
     /* The mailbox has the message. It is not asked again, because this very message may have filled
      * it. */
     if (mta_claim_exists(w, (struct mta_claim){.fact = MTA_FACT_SERVED, .party = member->key}))
-        return MTA_TAKER_HERE;
-    error = mta_route_resolve(mta_work_lookups(w), question, arena, &f);
-    if (error) {
-        w->error = error;
-        return MTA_NO_TAKER;
-    }
-    if (f.route.list)
-        return mta_search_list_later(s, directory_find(mta_directory(w->mta), f.route.list));
-    if (f.route.needs_1988) /* judge_elsewhere() counts no member behind 1984 P1. */
-        return MTA_NO_TAKER;
+        return TAKER_HERE;
     /* A mail rule may yet redirect this member's copy, so the answer must not be final. */
-    if (f.route.mailbox || f.route.no_route)
-        return has_redirect_rules(w) ? MTA_TAKER_ELSEWHERE : MTA_TAKER_HERE;
-    return judge_elsewhere(w, f.count ? &f.redirection[f.count - 1].to : question.to);
+    s->found = has_redirect_rules(w) ? TAKER_ELSEWHERE : TAKER_HERE;
+    error = mta_dry_run(&run);
+    if (error)
+        w->error = error;
+    return error ? NO_TAKER : s->found;
 }
 
-static enum mta_taker judge_member(struct mta_taker_search *s, const struct conf_object *list,
-                                   size_t n, struct arena *arena)
+static enum taker judge_member(struct search *s, const struct conf_object *list, size_t n,
+                               struct arena *arena)
 {
-    struct mta_work *w = s->ctx;
+    struct mta_work *w = s->work;
     struct mta_party member;
 
+    if (!mta_dry_run_may_branch(w)) /* The run is partial anyway, and must not invent a failure. */
+        return TAKER_HERE;
     if (mta_party_read(mta_directory(w->mta), list, conf_item(list, "members", n), arena,
                        &member)) {
         w->error = X4_ENOMEM;
-        return MTA_NO_TAKER;
+        return NO_TAKER;
     }
     if (is_exempted(w, &member))
-        return MTA_NO_TAKER;
+        return NO_TAKER;
     if (mta_party_is_list(&member) && has_redirect_rules(w) &&
         mta_claim_exists(w, list_led_back(s->lists[0], member.key)))
-        return MTA_NO_TAKER;
+        return NO_TAKER;
     if (mta_party_is_list(&member))
-        return mta_search_list_later(s, member.object);
+        return search_later(s, member.object);
     if (mta_claim_exists(w, led_back(s->lists[0], member.key))) {
         s->returned++;
-        return MTA_NO_TAKER;
+        return NO_TAKER;
     }
     return member.object ? follow_mailbox(s, &member, arena)
                          : judge_elsewhere(w, &member.name.address);
 }
 
-static enum mta_taker judge_in_scratch_arena(struct mta_taker_search *s,
-                                             const struct conf_object *list, size_t n)
+/* Reads at most MTA_MEMBERS_AT_ONCE members, and ignores a taker below `least`. After the first
+ * taker, as many more members are read as have come back so far. What the store knows of these is
+ * then fetched together, so that a decision need not be repeated for each. */
+static enum taker find_taker(struct mta_work *w, const struct conf_object *deputy_list,
+                             enum taker least)
 {
+    struct search s = {.work = w, .lists = {deputy_list}, .count = 1};
+    enum taker taker = NO_TAKER;
+    size_t read = 0, most = MTA_MEMBERS_AT_ONCE;
     struct arena arena;
-    enum mta_taker taker;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    taker = judge_member(s, list, n, &arena);
+    for (size_t i = 0; i < s.count && read < most; i++) {
+        const size_t members = conf_count(s.lists[i], "members");
+
+        for (size_t n = 0; n < members && read < most; n++) {
+            const enum taker member = judge_member(&s, s.lists[i], n, &arena);
+
+            arena_reset(&arena);
+            read++;
+            if (taker != NO_TAKER || member < least)
+                continue;
+            taker = member;
+            if (read + s.returned < most)
+                most = read + s.returned;
+        }
+    }
     arena_free(&arena);
     return taker;
-}
-
-static enum mta_taker find_taker(struct mta_work *w, const struct conf_object *deputy_list,
-                                 enum mta_taker least)
-{
-    struct mta_taker_search search = {.judge = judge_in_scratch_arena, .ctx = w};
-
-    return mta_find_taker(&search, deputy_list, least);
 }
 
 /* Thousands of members may be away, so an answer that cannot change is kept for the transaction. */
@@ -221,7 +274,7 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
     const struct mta_claim deserted = led_back(list, list->dn);
     const struct mta_claim unnamed = of_list(list, UNNAMED, 0);
     const struct mta_claim relied_on = of_list(list, RELIED_ON, 0);
-    enum mta_taker taker;
+    enum taker taker;
 
     if (mta_claim_exists(w, taken))
         return true;
@@ -229,21 +282,21 @@ bool mta_list_deputy_has_taker(struct mta_work *w, uint32_t recipient,
         return false;
     note_exempted(w);
     note_return(w, recipient, list);
-    taker = find_taker(w, list, MTA_TAKER_ELSEWHERE);
-    if (taker == MTA_TAKER_ELSEWHERE && mta_claim_exists(w, unnamed))
-        taker = MTA_NO_TAKER;
-    if (taker == MTA_TAKER_ELSEWHERE)
+    taker = find_taker(w, list, TAKER_ELSEWHERE);
+    if (taker == TAKER_ELSEWHERE && mta_claim_exists(w, unnamed))
+        taker = NO_TAKER;
+    if (taker == TAKER_ELSEWHERE)
         mta_claim_add(w, relied_on);
     else
-        mta_claim_note(w, taker == MTA_TAKER_HERE ? taken : deserted);
-    return taker != MTA_NO_TAKER;
+        mta_claim_note(w, taker == TAKER_HERE ? taken : deserted);
+    return taker != NO_TAKER;
 }
 
 /* ---- copies that come back without their histories ------------------------------------------- */
 
 bool mta_list_has_local_taker(struct mta_work *w, const struct conf_object *list)
 {
-    return find_taker(w, list, MTA_TAKER_HERE) == MTA_TAKER_HERE;
+    return find_taker(w, list, TAKER_HERE) == TAKER_HERE;
 }
 
 /* The first claim holds whatever redirections led to the list. The others hold for any recipient

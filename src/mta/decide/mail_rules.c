@@ -194,6 +194,10 @@ static void enqueue_hold(struct mta_work *w, const struct mta_rule_hold *hold)
     }
     history.held_by = slice_str(hold->lasting_name);
     recipients.history.mail_rules = keep_history(w, history);
+    if (w->dry_run) {
+        mta_dry_run_hold(w, &recipients);
+        return;
+    }
     octets = mta_recipients_write(w->arena, &recipients);
     item = mta_enqueue_item(w, w->mta->deferred, octets);
     if (!item)
@@ -227,7 +231,7 @@ static void track_match(struct mta_work *w, uint32_t i, const struct conf_rule *
     const enum mta_fact result =
         rule->action == CONF_REJECT ? MTA_FACT_RETURNED : MTA_FACT_DELIVERED;
 
-    if (*w->source && mta_claim_exists(w, mta_claim_for(w, i, result)))
+    if (w->dry_run || (*w->source && mta_claim_exists(w, mta_claim_for(w, i, result))))
         return;
     if (rule->action == CONF_REJECT && mta_resend_was_returned(w, i))
         return;
@@ -246,9 +250,9 @@ static void reject_recipient(struct mta_work *w, uint32_t i, const struct conf_r
     track_match(w, i, rule);
     reason =
         reason ? checked(w, arena_str(w->arena, slice_str(reason))) : "rejected by a mail rule";
-    w->decide.is_rejecting_by_rule = true;
+    w->decide.acting_rule = rule;
     mta_fail_recipient(w, i, MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC, reason);
-    w->decide.is_rejecting_by_rule = false;
+    w->decide.acting_rule = NULL;
 }
 
 static void redirect_recipient(struct mta_work *w, uint32_t i, const struct conf_rule *rule)
@@ -259,7 +263,9 @@ static void redirect_recipient(struct mta_work *w, uint32_t i, const struct conf
                                         .text = MTA_REDIRECTED_BY_RULE};
 
     track_match(w, i, rule);
+    w->decide.acting_rule = rule;
     mta_redirect_or_fail(w, i, &verdict);
+    w->decide.acting_rule = NULL;
 }
 
 /* ---- the list of rules ----------------------------------------------------------------------- */
@@ -304,13 +310,19 @@ static bool apply_rules(struct mta_work *w, uint32_t i, struct mta_destination *
                                      .size = mta_work_length(w),
                                      .is_distress = w->next_history.is_distress ||
                                                     w->next_history.answers_distress,
+                                     .unknown_fields = w->dry_run ? w->dry_run->unknown_fields : 0,
                                      .destination = destination,
                                      .route_query = mta_route_query_for(w, i, "")};
     const struct conf_rule *rule;
     bool is_settled = false;
 
-    while (!is_settled && (rule = mta_rule_search_next(&search)))
-        is_settled = carry_out(w, i, rule);
+    while (!is_settled && (rule = mta_rule_search_next(&search))) {
+        const bool is_uncertain =
+            w->dry_run && (search.mail.is_uncertain || w->dry_run->may_be_report);
+
+        mta_dry_run_observe(w, &(struct mta_step){MTA_STEP_RULE, i, rule, is_uncertain});
+        is_settled = !is_uncertain && carry_out(w, i, rule);
+    }
     if (search.skipped && !is_settled)
         track_skipped(w, i, search.skipped);
     if (search.mail.error)
@@ -330,6 +342,8 @@ bool mta_mail_rules_apply(struct mta_work *w, uint32_t i, struct mta_destination
     bool is_settled;
 
     if (!w->mta->settings->mail_rules || mta_is_rule_copy(w) || was_routed(w))
+        return false;
+    if (w->dry_run && w->dry_run->is_forwarding_only)
         return false;
     arena_init(&scratch, MTA_ARENA);
     is_settled = apply_rules(w, i, destination, &scratch);

@@ -173,10 +173,15 @@ static bool is_circle(struct mta_work *w, struct redirection *r)
 
 static void log_redirection(struct mta_work *w, const struct redirection *r, enum result result)
 {
-    const char *from = mta_work_recipient(w, r->recipient);
+    const struct mta_step step = {MTA_STEP_REDIRECTED, r->recipient, .address = r->address,
+                                  .why = r->why};
     const int64_t number = mta_work_recipient_number(w, r->recipient);
+    const char *from;
     struct buf to;
 
+    if (mta_dry_run_observe(w, &step))
+        return;
+    from = mta_work_recipient(w, r->recipient);
     buf_init(&to, LIMIT_EVENT_TEXT);
     or_address_print(&r->to.address, OR_TEXT_B, &to);
     MTA_WORK_EVENT(w, result == LOOPS ? EVENT_REDIRECTION_LOOP : EVENT_REDIRECTED,

@@ -87,6 +87,16 @@ static void track_copy(struct mta_work *w, const struct conf_rule *rule,
     buf_free(&text);
 }
 
+static int identify_copy(struct mta_work *w, struct mts_identifier *id)
+{
+    if (!w->dry_run)
+        return mta_new_copy_identifier(w->mta, w->arena, id);
+    *id = (struct mts_identifier){
+        .gdi = id->gdi,
+        .local = slice_str(arena_printf(w->arena, "%lld", (long long)++w->dry_run->last_id))};
+    return id->local.len ? X4_OK : X4_ENOMEM;
+}
+
 static int send_copy(struct mta_work *w, uint32_t i, const struct conf_rule *rule)
 {
     const unsigned unwanted =
@@ -99,7 +109,7 @@ static int send_copy(struct mta_work *w, uint32_t i, const struct conf_rule *rul
     envelope.indicators = (struct ber_bits){.octets = slice_make(&indicators, 1)};
     envelope.recipients = (struct ber_list){.items = &recipient, .count = 1};
     if (!error)
-        error = mta_new_copy_identifier(w->mta, w->arena, &envelope.identifier);
+        error = identify_copy(w, &envelope.identifier);
     if (!error)
         error = mta_decide_courtesy_copy(w, &envelope, rule->object, mta_is_in_circle(w, i, true));
     if (error == X4_ENOMEM)
@@ -126,7 +136,7 @@ void mta_rule_copy(struct mta_work *w, uint32_t i, const struct conf_rule *rule)
     if (w->kind != STORE_MESSAGE || !claim_copy(w, rule, name))
         return;
     mta_rule_matches_note(w, rule->object);
-    if (!claim_copy(w, rule, NULL) || is_returning_copy(w, rule))
+    if (!claim_copy(w, rule, NULL) || is_returning_copy(w, rule) || !mta_dry_run_may_branch(w))
         return;
     if (mta_redirect_is_prohibited(w))
         withhold_copy(w, rule, "the originator has prohibited redirection");

@@ -63,6 +63,12 @@ static void put_results(const struct mts_report_content *c, struct buf *out)
     }
 }
 
+/* The message of a dry run has no trace until it is passed on. */
+static int64_t submission_time(const struct mta_work *w)
+{
+    return w->dry_run ? 0 : mts_submission_time(&mta_work_envelope(w)->trace, w->arrival_ms);
+}
+
 static bool make_identity(struct mta_work *w, struct slice checksum, bool timed,
                           uint8_t out[MTA_DIGEST])
 {
@@ -75,7 +81,7 @@ static bool make_identity(struct mta_work *w, struct slice checksum, bool timed,
     if (env) {
         mts_identifier_print(&env->identifier, &text);
         if (timed)
-            put_number(&text, mts_submission_time(&env->trace, w->arrival_ms));
+            put_number(&text, submission_time(w));
         put_envelope(env, checksum, &text);
     } else {
         mts_identifier_print(&w->apdu.report.envelope.identifier, &text);
@@ -244,7 +250,7 @@ static void put_party(struct mta_work *w, const struct mta_claim *claim, struct 
 
     if (claim->fact == MTA_FACT_BY_LIST || claim->fact == MTA_FACT_LED_BACK) {
         mts_identifier_print(&env->identifier, out);
-        put_number(out, mts_submission_time(&env->trace, w->arrival_ms));
+        put_number(out, submission_time(w));
         put_text(out, env->content_identifier);
         buf_u8(out, claim->converted);
     } else {

@@ -74,7 +74,7 @@ static bool has_first_key(struct mta_work *w, const struct mta_claim *claim)
 
 bool mta_has_former_key(struct mta_work *w, const struct mta_claim *claim)
 {
-    if (w->mta->former_keys.have_expired)
+    if (w->mta->former_keys.have_expired || w->dry_run)
         return false;
     return has_timed_key(w, *claim) || has_first_key(w, claim);
 }

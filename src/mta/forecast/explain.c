@@ -217,16 +217,13 @@ static void explain_outage(struct explaining *e, struct mta_route_explained *out
         out->working_backup = e->backup.hop->dn;
 }
 
-int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
-                      struct mta_route_explained *out)
+int mta_route_explain(struct mta *mta, const struct mta_route_query *q, bool is_brief,
+                      struct arena *arena, struct mta_route_explained *out)
 {
-    struct explaining e = {.mta = mta, .arena = arena};
-    struct mta_question_mail mail;
+    struct explaining e = {.mta = mta, .arena = arena, .found.query = *q};
     const struct conf_object *mailbox;
     int error = mta_find_mailbox(mta, q->to, &mailbox);
 
-    mta_question_mail(q, &mail);
-    e.found.query = mail.query;
     *out = (struct mta_route_explained){.chosen = -1};
     if (!error && !mailbox)
         error = mta_is_unassigned(mta, q->to, &e.found.is_unassigned);
@@ -246,14 +243,14 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     if (e.found.best.why == MTA_ROUTE_NOMEM)
         return X4_ENOMEM;
     e.eligible = mta_eligible_routes(mta->settings, &e.found.matches.all, e.found.query.from);
-    if (!q->is_brief && e.found.best.queue && !mailbox)
+    if (!is_brief && e.found.best.queue && !mailbox)
         explain_outage(&e, out);
-    if (!q->is_brief &&
+    if (!is_brief &&
         (e.found.is_unassigned || (!e.found.matches.longest && !e.found.matches.is_narrowed)))
         return explain_rows(&e, out);
-    for (size_t i = 0; !q->is_brief && i < e.found.matches.all.count; i++)
+    for (size_t i = 0; !is_brief && i < e.found.matches.all.count; i++)
         explain_with_letters(&e, &e.found.matches, &e.found.matches.all.items[i], out);
-    if (q->is_brief && e.found.best.queue && !mailbox) {
+    if (is_brief && e.found.best.queue && !mailbox) {
         out->chosen = (int)out->count++;
         out->candidate[0] = (struct mta_candidate){.connector = e.found.best.hop->dn,
                                                    .cost = (int)e.found.best.row->cost,

@@ -3,7 +3,7 @@
  * the others. */
 #pragma once
 
-#include "mta/forecast/question.h"
+#include "mta/routing/routes.h"
 
 struct mta_candidate {
     const char *connector; /* DN */
@@ -33,5 +33,6 @@ struct mta_route_explained {
     const char *working_backup; /* DN of the best backup if it can send now, or NULL */
 };
 
-int mta_route_explain(struct mta *mta, const struct mta_route_question *question,
+/* With is_brief, returns only the chosen candidate, without explanations. */
+int mta_route_explain(struct mta *mta, const struct mta_route_query *query, bool is_brief,
                       struct arena *arena, struct mta_route_explained *out);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Predicts everywhere that a message would end up, without sending it. resolve.h follows one
- * address; a forecast repeats that for each list member and each copy. Route queries and the
- * preview of a configuration change both use it, so they agree.
+ * address; a forecast also follows list members and copies. Both observe a dry run of the real
+ * decision (work/dry_run.h), so route queries, previews and real mail agree.
  *
  * The module predicts what the MTA would do, and changes nothing. explain.h gives the reasons for a
  * route, offline.h runs predictions under other settings, and preview.h does so for queued items.
@@ -18,14 +18,14 @@ struct mta_forecast_end {
     struct or_address address;
     const char *dn;  /* of the mailbox, list or connector; may be NULL for a failure */
     const char *why; /* the mail bounces; NULL if it does not */
-    /* As in struct mta_route_resolved. */
+    /* As in struct mta_route_end. */
     enum mta_obstacle obstacle;
     const struct conf_rule *rejected_by;
     const struct conf_object *closed_gateway;
     const char *internet_address;
     bool is_copy;
     bool is_held;          /* The mail gets here only after its release. */
-    bool is_direct;        /* No list or redirection came before. */
+    bool is_direct;        /* No list or redirection is involved. */
     bool is_after_watched; /* The watched rule has rejected, redirected or copied this mail. */
 };
 

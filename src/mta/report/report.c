@@ -331,5 +331,5 @@ static bool report_some(struct mta_work *w)
 
 bool mta_report_some(struct mta_work *w)
 {
-    return mta_work_step_tasks(w) && report_some(w);
+    return mta_work_step_tasks(w) && (w->dry_run || report_some(w));
 }

@@ -94,7 +94,10 @@ void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const
 
 void mta_track_work(struct mta_work *w, const char *action, json_t *detail)
 {
-    mta_track(w->mta, w->txn, w->mts_id, action, detail);
+    if (w->dry_run)
+        json_decref(detail);
+    else
+        mta_track(w->mta, w->txn, w->mts_id, action, detail);
 }
 
 /* Adds the positions of those of the record's recipients for which a delivery report was

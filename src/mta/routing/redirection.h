@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps a recipient's redirection history, and finds loops in it (R3.3), both for real mail
- * (decide/redirect.c) and for predictions (forecast/resolve.c). Also finds the default recipient
- * for an unknown name. */
+/* Keeps a recipient's redirection history, and finds loops in it (R3.3). Also finds the default
+ * recipient for an unknown name. */
 #pragma once
 
 #include "mta/config/lists.h"

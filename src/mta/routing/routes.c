@@ -264,6 +264,27 @@ const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *que
     return best.queue ? best.hop->dn : NULL;
 }
 
+static void adapt_to_dry_run(const struct mta_work *w, struct mta_route_query *query)
+{
+    if (w->dry_run) {
+        query->at_ms = w->dry_run->at_ms;
+        query->stand_in = w->dry_run->stand_in;
+    }
+}
+
+/* No restrictions apply, and only the recipient's name can prevent a downgrade to 1984 P1. */
+static void ignore_originator(struct mta_work *w, struct mta_route_query *query)
+{
+    struct mts_envelope *envelope = mta_work_array(w, 1, sizeof(*envelope));
+
+    if (envelope) {
+        *envelope = *query->envelope;
+        envelope->originator = mta_work_fields(w, query->recipient)->name;
+    }
+    query->envelope = envelope;
+    query->sent_as = NULL;
+}
+
 struct mta_route_query mta_route_query_for(struct mta_work *w, uint32_t recipient,
                                            const char *exclude)
 {
@@ -284,6 +305,9 @@ struct mta_route_query mta_route_query_for(struct mta_work *w, uint32_t recipien
     query.redirectors = w->routing.redirectors;
     query.choices = &w->routing.choices;
     w->routing.choices.arena = w->arena;
+    adapt_to_dry_run(w, &query);
+    if (mta_dry_run_is_anonymous(w))
+        ignore_originator(w, &query);
     return query;
 }
 
@@ -299,9 +323,10 @@ struct mta_route mta_route_recipient(struct mta_work *w, uint32_t recipient, con
 
 struct mta_route mta_route_address(struct mta_work *w, const struct or_address *to)
 {
-    const struct mta_route_query query = {
+    struct mta_route_query query = {
         .to = to, .from = "", .exclude = "", .choices = &w->routing.choices};
 
+    adapt_to_dry_run(w, &query);
     w->routing.choices.arena = w->arena;
     return mta_find_route(w->mta, &query);
 }

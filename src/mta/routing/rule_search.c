@@ -141,9 +141,7 @@ static bool is_or_was(struct mta_rule_search *s, const struct mts_recipient *rec
     return is_party(s, &recipient->name, key);
 }
 
-/* Returns true if the recipient is the rule's target, or has got the mail from that target as its
- * member or forwarding recipient. */
-static bool has_reached_target(struct mta_rule_search *s, const struct conf_rule *rule)
+bool mta_rule_search_has_reached_target(struct mta_rule_search *s, const struct conf_rule *rule)
 {
     const char *target = find_party(s, &rule->target_name.address).key;
     const struct ber_list lists =
@@ -201,7 +199,7 @@ static bool applies(struct mta_rule_search *s, const struct conf_rule *rule)
         return true;
     if (s->has_reached_target)
         return false;
-    if (!has_reached_target(s, rule))
+    if (!mta_rule_search_has_reached_target(s, rule))
         return true;
     s->has_reached_target = !s->mail.is_uncertain;
     return false;

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the mail rules that apply to one recipient. Real mail (decide/mail_rules.c) and the
- * operator's route query (forecast/resolve.c) both use this search, so that they agree. */
+/* Finds the mail rules that apply to one recipient. decide/mail_rules.c carries them out. */
 #pragma once
 
 #include "conf/directory/rules/rules.h"
@@ -40,6 +39,10 @@ struct mta_rule_search {
 const struct conf_rule *mta_rule_search_next(struct mta_rule_search *search);
 /* Tests only the condition of one rule. */
 bool mta_rule_search_test(struct mta_rule_search *search, const struct conf_rule *rule);
+/* Returns true if the recipient is the rule's target, or has got the mail from that target as its
+ * member or forwarding recipient. */
+bool mta_rule_search_has_reached_target(struct mta_rule_search *search,
+                                        const struct conf_rule *rule);
 /* Returns true if `source` is the connector of a gateway to Internet mail. */
 bool mta_is_internet_source(const struct mta *mta, const char *source);
 /* Returns false if mail from `source` gets no privileges by claiming to be a distress message. */

@@ -75,10 +75,13 @@ void mta_decision_count_arrival(struct mta_decision *decision, struct mta_queue 
 /* Makes the round final: logs its events and adds its counters to the totals. */
 void mta_decision_confirm(struct mta_decision *decision);
 
-/* Like LOG_EVENT(), but during a decision the event is buffered until the commit succeeds. */
+/* Like LOG_EVENT(), but during a decision the event is buffered until the commit succeeds. A dry
+ * run does not even compute the fields. */
 #define MTA_WORK_EVENT(work, number, ...)                                                          \
-    mta_work_event((work), (number), (const struct event_field[]){__VA_ARGS__},                    \
-                   sizeof((const struct event_field[]){__VA_ARGS__}) / sizeof(struct event_field))
+    ((work)->dry_run ? (void)0                                                                     \
+                     : mta_work_event((work), (number), (const struct event_field[]){__VA_ARGS__}, \
+                                      sizeof((const struct event_field[]){__VA_ARGS__}) /          \
+                                          sizeof(struct event_field)))
 void mta_work_event(const struct mta_work *work, enum event_number number,
                     const struct event_field *fields, size_t count);
 /* The events of a large decision are logged in batches. The first function logs all remaining

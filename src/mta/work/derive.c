@@ -14,9 +14,11 @@ void mta_derive_begin(struct mta_work *parent, struct mta_work *w, struct arena 
     *w = (struct mta_work){
         .mta = parent->mta,
         .txn = parent->txn,
+        .dry_run = parent->dry_run,
         .root = parent->root,
         .arena = arena,
-        .object_id = store_new_id(parent->mta->store),
+        .object_id =
+            parent->dry_run ? ++parent->dry_run->last_id : store_new_id(parent->mta->store),
         .source = "",
         .from_other_md = true,
         .arrival_ms = now_ms,
@@ -29,6 +31,8 @@ void mta_derive_put(const struct mta_work *parent, struct mta_work *w, bool with
 {
     if (with_content)
         w->content_len = parent->content_len;
+    if (w->dry_run)
+        return;
     mta_work_put_object(w, SLICE_NONE);
     if (w->content_len)
         store_share_content(w->txn, parent->object_id, w->object_id);
@@ -48,7 +52,7 @@ void mta_derive_end(struct mta_work *parent, struct mta_work *w)
     assert(w->root == parent->root);
     if (!parent->error)
         parent->error = w->error;
-    if (!mta_work_is_needed(w)) /* deletes the object, which nothing refers to */
+    if (!w->dry_run && !mta_work_is_needed(w)) /* deletes the object, which nothing refers to */
         store_delete_item(w->txn, w->object_id, w->object_id);
     list_move_all(&parent->items, &w->items);
 }

@@ -77,9 +77,9 @@ struct mta_work_decide {
     struct mta_redirected *copied;     /* the task that collects forwarded copies, or NULL */
     struct mta_rule_hold *holds;       /* the recipients that mail rules hold, or NULL */
     bool is_circling_copy;             /* a mail rule's copy that must not be passed on */
-    bool is_rejecting_by_rule; /* the current recipient fails on purpose, and raises no alert */
-    const char *trace_start;   /* see redirect.c; NULL: there is none */
-    bool has_trace_start;      /* trace_start has been computed */
+    const struct conf_rule *acting_rule; /* is rejecting or redirecting the recipient; or NULL */
+    const char *trace_start;             /* see redirect.c; NULL: there is none */
+    bool has_trace_start;                /* trace_start has been computed */
     /* These are used only in the root, which is the work that owns the transaction. */
     size_t derived_octets;      /* total envelope size of the derived messages */
     uint32_t listed;            /* recipients that list expansion has noted, see expand.c */

@@ -7,7 +7,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
+static struct mta_work *allocate(struct mta *mta, int64_t object_id)
 {
     struct mta_work *w = calloc(1, sizeof(*w));
 
@@ -23,9 +23,26 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
     list_init(&w->tasks);
     w->arena = &w->memory;
     arena_init(w->arena, MTA_ARENA);
-    w->txn = store_begin(mta->store);
-    if (!w->txn)
+    return w;
+}
+
+struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
+{
+    struct mta_work *w = allocate(mta, object_id);
+
+    if (w && !(w->txn = store_begin(mta->store)))
         mta_work_free(&w);
+    return w;
+}
+
+struct mta_work *mta_work_new_dry(struct mta *mta, struct mta_dry_run *run)
+{
+    struct mta_work *w = allocate(mta, ++run->last_id);
+
+    if (w) {
+        w->dry_run = run;
+        w->arena = run->arena;
+    }
     return w;
 }
 
@@ -33,6 +50,11 @@ struct mta_lookups *mta_work_lookups(const struct mta_work *w)
 {
     assert(w->root->decision);
     return &w->root->decision->lookups;
+}
+
+struct mta_lookups *mta_work_quotas(const struct mta_work *w)
+{
+    return w->dry_run ? w->dry_run->quotas : mta_work_lookups(w);
 }
 
 void mta_work_free(struct mta_work **work)
@@ -175,6 +197,8 @@ const struct mts_envelope *mta_work_abridged(struct mta_work *w)
 
 struct mta_senders mta_work_senders(struct mta_work *w)
 {
+    if (mta_dry_run_is_anonymous(w))
+        return (struct mta_senders){.envelope = NULL};
     return (struct mta_senders){mta_work_abridged(w), (unsigned)w->next_history.borrowed};
 }
 
@@ -204,7 +228,7 @@ struct mta_delivery mta_work_delivery(const struct mta_work *w, uint32_t recipie
         .recipient = recipient,
         .content_len = w->content_len,
         .now_ms = mta_wall(w->mta),
-        .test_only = w->kind == STORE_PROBE,
+        .test_only = w->kind == STORE_PROBE || w->dry_run,
         .is_borrowed = w->next_history.borrowed & MTA_BORROWED_ORIGINATOR,
     };
 }

@@ -16,6 +16,7 @@
 #include "mta/core/state.h"
 #include "mta/work/bounces.h"
 #include "mta/work/commit.h"
+#include "mta/work/dry_run.h"
 #include "mta/work/parts.h"
 #include "mta/work/recipients.h"
 
@@ -54,7 +55,8 @@ struct mta_work {
     struct arena memory;
     struct arena *arena; /* normally &memory; a generated report uses its parent's arena */
     struct store_txn *txn;
-    int error; /* once it is set, the work must not be committed */
+    struct mta_dry_run *dry_run; /* NULL for real mail; otherwise there is no transaction */
+    int error;                   /* once it is set, the work must not be committed */
 
     /* the object */
     int64_t object_id;
@@ -103,9 +105,12 @@ struct mta_work {
 };
 
 struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);
+struct mta_work *mta_work_new_dry(struct mta *mta, struct mta_dry_run *run);
 void mta_work_free(struct mta_work **work);
 /* Returns the store lookups of the work's decision. */
 struct mta_lookups *mta_work_lookups(const struct mta_work *work);
+/* Returns the lookups that answer whether a mailbox is full. */
+struct mta_lookups *mta_work_quotas(const struct mta_work *work);
 /* Returns a zeroed array in the work's arena. If out of memory, it sets work->error and returns
  * NULL. */
 void *mta_work_array(struct mta_work *work, size_t count, size_t size);

@@ -17,6 +17,7 @@ from harness.site import Place
 from harness.tester import Tester
 
 LISTS = ('red', 'blue')
+DELIVERY_FAILED = 62
 RULES = 5
 RANDOM_MESSAGES = 10
 # These lie on both sides of the limits of a mailbox, the connector and the server: 3, 5 and 6 KiB.
@@ -49,7 +50,8 @@ class RandomSite:
     def draw_limits(self):
         draw = self.random
         self.partner.mode = draw.choice(MODES)
-        self.mta.ctl('set', 'Paris', f'conformance={self.partner.mode}',
+        # In X.410 mode, mail with extensions would otherwise wait for a test that the partner never answers.
+        self.mta.ctl('set', 'Paris', f'conformance={self.partner.mode}', 'extensions=all',
                      *draw.choice([[], ['message-size-limit=5']]),
                      *draw.choice([[], [], [f'originators={self.partner.user("luc")}']]))
         if draw.random() < 0.5:
@@ -174,6 +176,16 @@ class RandomSite:
         return self.api.get('/v1/status')['non-delivered']
 
 
+@pytest.fixture
+def site(crossing):
+    x = crossing()
+    partner = Tester(Place('bistro', country='FR'), x.here)
+    with contextlib.closing(partner.server):
+        made = RandomSite(x, partner, 0)
+        made.api.post('/v1/apply', {'objects': site_file(x.here, partner.place, x.gate)['objects']})
+        yield made
+
+
 @pytest.mark.parametrize('seed', SEEDS)
 def test_preview_route_and_real_mail_agree(crossing, seed):
     x = crossing()
@@ -216,34 +228,70 @@ def test_route_applies_the_tests_of_the_whole_message_and_of_1984(crossing):
         assert site.api.get('/v1/route', address=site.without_1984_form)['chosen'] is None
 
 
-def test_a_nested_list_whose_members_all_forward_back_to_it(crossing):
-    x = crossing()
-    partner = Tester(Place('bistro', country='FR'), x.here)
-    with contextlib.closing(partner.server):
-        site = RandomSite(x, partner, 0)
-        site.api.post('/v1/apply', {'objects': site_file(x.here, partner.place, x.gate)['objects']})
-        x.mta.ctl('add', 'list', 'blue', '--member', 'di')
-        x.mta.ctl('add', 'list', 'red', '--member', 'bob', '--member', 'blue')
-        x.mta.ctl('set', 'di', 'deputy=blue')
-        message = site.message('ann', 'red', 500)
-        for bounces in 1, 0:
-            assert site.route(message)['forecast']['totals']['bounced'] == bounces
-            site.check_route(message)
-            x.mta.ctl('set', 'blue', 'members=di', 'members=cy')
+def test_a_nested_list_whose_members_all_forward_back_to_it(site):
+    site.mta.ctl('add', 'list', 'blue', '--member', 'di')
+    site.mta.ctl('add', 'list', 'red', '--member', 'bob', '--member', 'blue')
+    site.mta.ctl('set', 'di', 'deputy=blue')
+    message = site.message('ann', 'red', 500)
+    for bounces in 1, 0:
+        assert site.route(message)['forecast']['totals']['bounced'] == bounces
+        site.check_route(message)
+        site.mta.ctl('set', 'blue', 'members=di', 'members=cy')
 
 
-def test_mail_that_is_held_for_one_member(crossing):
-    x = crossing()
-    partner = Tester(Place('bistro', country='FR'), x.here)
-    with contextlib.closing(partner.server):
-        site = RandomSite(x, partner, 0)
-        site.api.post('/v1/apply', {'objects': site_file(x.here, partner.place, x.gate)['objects']})
-        x.mta.ctl('set', 'ann', 'deputy=bob')
-        x.mta.ctl('add', 'list', 'sales', '--member', 'ann', '--member', 'cy')
-        x.mta.ctl('add', 'rule', 'Copy', 'to:ann', '--copy', 'di')
-        preview, = x.mta.ctl('add', 'rule', 'Inspect', 'connector:Paris to:bob', '--hold')['rule-previews']
-        example, = (each for each in preview['examples'] if 'sales' in each['to'])
-        assert example['forecast']['text'] == (
-            'goes to cy, and is copied to di. For the remaining recipients it is held by the rule Inspect. '
-            'After its release it goes to bob')
-        site.check(preview['rule'], example)
+def test_mail_that_is_held_for_one_member(site):
+    site.mta.ctl('set', 'ann', 'deputy=bob')
+    site.mta.ctl('add', 'list', 'sales', '--member', 'ann', '--member', 'cy')
+    site.mta.ctl('add', 'rule', 'Copy', 'to:ann', '--copy', 'di')
+    preview, = site.mta.ctl('add', 'rule', 'Inspect', 'connector:Paris to:bob', '--hold')['rule-previews']
+    example, = (each for each in preview['examples'] if 'sales' in each['to'])
+    assert example['forecast']['text'] == (
+        'goes to cy, and is copied to di. For the remaining recipients it is held by the rule Inspect. '
+        'After its release it goes to bob')
+    site.check(preview['rule'], example)
+
+
+def test_a_loop_bounces_for_the_recipient_that_would_close_it(site):
+    site.mta.ctl('set', 'bob', 'deputy=cy')
+    site.mta.ctl('set', 'cy', 'deputy=bob')
+    message = site.message('ann', 'bob', 500)
+    assert site.route(message)['forecast']['text'] == 'bounces for cy (the redirections form a loop)'
+    site.check_route(message)
+    failure, = site.mta.wait_event(DELIVERY_FAILED)
+    assert 'S=cy' in failure['fields']['to']
+
+
+def test_a_copy_that_is_forwarded_back_fails(site):
+    site.mta.ctl('set', 'bob', 'deputy=cy', 'deliver-to-both=true')
+    site.mta.ctl('set', 'cy', 'deputy=bob')
+    message = site.message('ann', 'bob', 500)
+    for lost in 1, 0:
+        assert site.route(message)['forecast']['totals']['copy-lost'] == lost
+        site.check_route(message)
+        site.mta.ctl('set', 'cy', 'deliver-to-both=true')
+
+
+def test_a_loop_of_a_rules_copy_does_not_bounce_the_mail(site):
+    site.mta.ctl('add', 'list', 'blue', '--member', 'di')
+    site.mta.ctl('set', 'di', 'deputy=blue')
+    answer = site.mta.ctl('add', 'rule', 'Copy', 'to:bob', '--copy', 'blue')
+    assert 'will bounce' not in str(answer.get('warnings'))
+    message = site.message('ann', 'bob', 500)
+    assert site.route(message)['forecast']['totals'] == {
+        'reached': 1, 'bounced': 0, 'copied': 0, 'copy-lost': 1}
+    site.check_route(message)
+
+
+def test_a_mailbox_gets_a_rules_copy_too_but_not_its_own_copy_back(site):
+    site.mta.ctl('add', 'list', 'blue', '--member', 'bob', '--member', 'di')
+    site.mta.ctl('set', 'bob', 'deputy=blue', 'deliver-to-both=true')
+    site.mta.ctl('set', 'di', 'deputy=bob', 'deliver-to-both=true')
+    site.mta.ctl('add', 'list', 'red', '--member', 'cy', '--member', 'ann')
+    site.mta.ctl('set', 'ann', 'deputy=' + site.partner.user('luc'))
+    site.mta.ctl('add', 'rule', 'Copy', 'recipient:remote', '--copy', 'cy')
+    for to, mailbox, outcomes in ('bob', 'bob', ['reached']), ('red', 'cy', ['reached', 'copied']):
+        message = site.message('di', to, 500)
+        ends = site.route(message)['forecast']['recipients']
+        assert [end['outcome'] for end in ends if end['to'] == site.here.mailbox(mailbox)] == outcomes
+        site.check_route(message)
+        assert site.counts()[mailbox] == len(outcomes)

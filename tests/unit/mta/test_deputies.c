@@ -501,7 +501,8 @@ static void mail_for_a_local_address_of_a_contact_goes_on(void **state)
                      X4_OK);
     mta_lookups_free(&lookups);
     assert_int_equal(resolved.count, 1);
-    assert_string_equal(resolved.route.candidate[resolved.route.chosen].connector, TO_BERLIN);
+    assert_string_equal(resolved.end.route.candidate[resolved.end.route.chosen].connector,
+                        TO_BERLIN);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)

@@ -379,11 +379,11 @@ static void the_chosen_connector_is_named_behind_many_cheaper_ones(void **state)
         add_connector(b, n, "C=IT", 1, ", \"enabled\": false");
     add_connector(b, MTA_CANDIDATES, "C=IT", 2, "");
     for (int is_brief = 0; is_brief < 2; is_brief++) {
-        const struct mta_route_question question = {.to = &to.address, .is_brief = is_brief};
+        const struct mta_route_query query = {.to = &to.address, .from = "", .exclude = ""};
         struct mta_route_explained e;
 
         explanations = 0;
-        assert_int_equal(mta_route_explain(b->mta, &question, &b->arena, &e), X4_OK);
+        assert_int_equal(mta_route_explain(b->mta, &query, is_brief, &b->arena, &e), X4_OK);
         assert_int_equal(explanations, !is_brief);
         assert_in_range(e.chosen, 0, MTA_CANDIDATES - 1);
         assert_string_equal(e.candidate[e.chosen].connector, connector(b, MTA_CANDIDATES));

@@ -577,16 +577,15 @@ static void routes_are_explained(void **state)
     struct or_address address;
 
     assert_int_equal(or_address_parse(slice_str(EVA), &b->arena, &address, NULL), X4_OK);
-    assert_int_equal(
-        mta_route_explain(b->mta, &(struct mta_route_question){.to = &address}, &b->arena, &e),
-        X4_OK);
-    assert_true(e.chosen >= 0);
-    assert_string_equal(e.candidate[e.chosen].connector, TO_BERLIN);
+    assert_int_equal(mta_route_explain(b->mta, &(struct mta_route_query){&address, "", ""}, false,
+                                       &b->arena, &e),
+                     X4_OK);
+    assert_string_equal(e.chosen >= 0 ? e.candidate[e.chosen].connector : "none", TO_BERLIN);
     assert_int_equal(e.count, 6); /* every row is judged */
     assert_int_equal(or_address_parse(slice_str(JIM), &b->arena, &address, NULL), X4_OK);
-    assert_int_equal(
-        mta_route_explain(b->mta, &(struct mta_route_question){.to = &address}, &b->arena, &e),
-        X4_OK);
+    assert_int_equal(mta_route_explain(b->mta, &(struct mta_route_query){&address, "", ""}, false,
+                                       &b->arena, &e),
+                     X4_OK);
     assert_string_equal(e.mailbox, BOX_JIM);
 }
 

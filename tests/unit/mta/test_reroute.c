@@ -158,9 +158,9 @@ static void the_one_that_is_active_comes_before_the_cheaper_one(void **state)
         bench_submit(b, &(struct letter){.recipients = {EVA}}, CONTENT);
         over_paris += s.over_paris;
         assert_queued(b, over_paris, i + 1 - over_paris);
-        assert_int_equal(
-            mta_route_explain(b->mta, &(struct mta_route_question){.to = &eva}, &b->arena, &e),
-            X4_OK);
+        assert_int_equal(mta_route_explain(b->mta, &(struct mta_route_query){&eva, "", ""}, false,
+                                           &b->arena, &e),
+                         X4_OK);
         assert_string_equal(e.candidate[e.chosen].connector, s.over_paris ? TO_PARIS : TO_BERLIN);
         for (size_t k = 0; k < e.count; k++) {
             if (e.candidate[k].usable && strcmp(e.candidate[k].connector, TO_BERLIN) == 0)

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The tests that real mail and predictions share (admission.h). */
-#include "mta/routing/admission.h"
+/* Tests an envelope for expiry, limits and critical extensions (admission.h). */
+#include "mta/decide/admission.h"
 
 #include "base/limits.h"
-#include "mta/config/blank_admd.h"
 
 static const struct mta_refusal passed = {.text = NULL};
 
@@ -80,40 +79,8 @@ struct mta_refusal mta_test_delivery(const struct mts_envelope *envelope,
     return passed;
 }
 
-int mta_find_disposition(const struct mta_settings *s, const struct mts_recipient *recipient,
-                         struct arena *arena, struct mta_disposition *out)
+struct mta_refusal mta_test_transfer(const struct mts_recipient *recipient)
 {
-    struct mta_party party = {.object = NULL};
-    int error = X4_OK;
-
-    *out = (struct mta_disposition){.action = MTA_REFUSE};
-    out->refusal =
-        test_extensions(&recipient->extensions, MTS_ROLE_RELAY,
-                        "a recipient's extension critical for transfer is not supported");
-    if (out->refusal.text)
-        return X4_OK;
-    if (s->has_lists || s->has_contacts)
-        error = mta_find_party(s, &recipient->name, arena, &party);
-    if (error)
-        return error;
-    out->object = party.object;
-    if (mta_party_is_list(&party))
-        out->action = MTA_EXPAND_LIST;
-    else if (mta_party_forwards(&party, &out->forwarding))
-        out->action = MTA_FORWARD_TO_CONTACT;
-    else
-        out->action = MTA_RELAY;
-    return X4_OK;
-}
-
-int mta_test_empty_list(const struct mta_list_arrival *a)
-{
-    const struct conf_object *outermost = a->list;
-    const int is_empty = a->reaches_nobody(a->ctx, a->list);
-
-    if (is_empty <= 0 || a->is_redirected)
-        return is_empty;
-    if (mta_list_outermost(a->directory, a->expansions, &outermost))
-        return X4_ENOMEM;
-    return a->reaches_nobody(a->ctx, outermost);
+    return test_extensions(&recipient->extensions, MTS_ROLE_RELAY,
+                           "a recipient's extension critical for transfer is not supported");
 }
