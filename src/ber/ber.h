@@ -229,8 +229,7 @@ struct ber_field {
 extern const struct ber_type ber_type_boolean, ber_type_integer, ber_type_enumerated, ber_type_null,
     ber_type_bit_string, ber_type_octet_string, ber_type_oid, ber_type_utctime, ber_type_any,
     ber_type_numeric_string, ber_type_printable_string, ber_type_teletex_string,
-    ber_type_ia5_string, ber_type_visible_string, ber_type_general_string, ber_type_graphic_string,
-    ber_type_bmp_string, ber_type_universal_string;
+    ber_type_ia5_string, ber_type_visible_string, ber_type_general_string, ber_type_graphic_string;
 
 /* EXTERNAL as [UNIVERSAL 8] IMPLICIT SEQUENCE (X.690 8.18). */
 struct ber_external_encoding {

@@ -21,9 +21,6 @@ BER_PLAIN_TYPE(ber_type_ia5_string, "IA5String", BER_STRING, BER_T_IA5, struct s
 BER_PLAIN_TYPE(ber_type_visible_string, "VisibleString", BER_STRING, BER_T_VISIBLE, struct slice);
 BER_PLAIN_TYPE(ber_type_general_string, "GeneralString", BER_STRING, BER_T_GENERAL, struct slice);
 BER_PLAIN_TYPE(ber_type_graphic_string, "GraphicString", BER_STRING, BER_T_GRAPHIC, struct slice);
-BER_PLAIN_TYPE(ber_type_bmp_string, "BMPString", BER_STRING, BER_T_BMP, struct slice);
-BER_PLAIN_TYPE(ber_type_universal_string, "UniversalString", BER_STRING, BER_T_UNIVERSAL,
-               struct slice);
 
 static BER_STRING_TYPE(object_descriptor, "ObjectDescriptor", 7, 0, 0);
 
