@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks the rows of the AMHS address tables, and keeps them in sorted indexes. */
 #include "aviation/amhs/address/rows.h"
+#include "base/bisect.h"
+#include "base/compare.h"
 #include "base/hash.h"
 #include "base/limits.h"
 #include "base/scan.h"
@@ -357,55 +359,45 @@ static void sort_index(struct buf *index, int (*compare)(const void *, const voi
         qsort(index->p, count_of(index), INDEX_ITEM, compare);
 }
 
-static bool has_lower_key(const struct amhs_row *row, const void *key)
+static int compare_key(const void *item, const void *key)
 {
-    return strcmp(row->key, key) < 0;
+    return strcmp((*(struct amhs_row *const *)item)->key, key);
 }
 
-static bool has_no_higher_key(const struct amhs_row *row, const void *key)
+/* Counts an equal key as lower, to find the end of its rows. */
+static int compare_past_key(const void *item, const void *key)
 {
-    return strcmp(row->key, key) <= 0;
+    return compare_key(item, key) <= 0 ? -1 : 1;
 }
 
-static bool has_lower_result(const struct amhs_row *row, const void *result)
+static int compare_result(const void *item, const void *result)
 {
-    return row->result < *(const uint64_t *)result;
+    return COMPARE((*(struct amhs_row *const *)item)->result, *(const uint64_t *)result);
 }
 
-/* Counts the rows at the start of an index for which is_before() holds. */
-static size_t rank(const struct buf *index,
-                   bool (*is_before)(const struct amhs_row *, const void *), const void *sought)
+static size_t rank(const struct buf *index, int (*compare)(const void *, const void *),
+                   const void *sought)
 {
-    size_t low = 0, high = count_of(index);
-
-    while (low < high) {
-        const size_t middle = low + (high - low) / 2;
-
-        if (is_before(row_at(index, middle), sought))
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return bisect(sought, index->p, count_of(index), INDEX_ITEM, compare);
 }
 
 struct amhs_hit amhs_find_key(const struct amhs_tables *tables, enum amhs_table table,
                               const char *key)
 {
     const struct buf *index = &tables->by_letters[table];
-    const size_t at = rank(index, has_lower_key, key);
+    const size_t at = rank(index, compare_key, key);
     struct amhs_row *first = at < count_of(index) ? row_at(index, at) : NULL;
 
     if (!first || strcmp(first->key, key) != 0)
         return (struct amhs_hit){NULL};
     return (struct amhs_hit){
-        first, first->result != row_at(index, rank(index, has_no_higher_key, key) - 1)->result};
+        first, first->result != row_at(index, rank(index, compare_past_key, key) - 1)->result};
 }
 
 bool amhs_has_beginning(const struct amhs_tables *tables, enum amhs_table table, const char *text)
 {
     const struct buf *index = &tables->by_letters[table];
-    const size_t at = rank(index, has_lower_key, text);
+    const size_t at = rank(index, compare_key, text);
 
     return at < count_of(index) && slice_has_prefix(slice_str(row_at(index, at)->key), text);
 }
@@ -418,7 +410,7 @@ int amhs_find_address(const struct amhs_tables *tables, enum amhs_table table, s
     const uint64_t hash = hash_address(key);
     int error = X4_ENOTFOUND;
 
-    for (size_t i = rank(index, has_lower_result, &hash);
+    for (size_t i = rank(index, compare_result, &hash);
          error == X4_ENOTFOUND && i < count_of(index) && row_at(index, i)->result == hash; i++) {
         struct slice fields[AMHS_FIELDS];
         struct buf found;
