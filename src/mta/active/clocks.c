@@ -64,7 +64,7 @@ static bool has_restarted(const struct store_poll *poll, const struct store_node
 }
 
 /* Returns false if the node's clock is unknown. A node without a published skew agrees with the
- * store, unless its state says otherwise. That also holds for older releases. */
+ * store, unless its state says otherwise. */
 static bool skew_of(const struct mta_cluster *c, const struct store_poll *poll,
                     const struct store_node *node, int64_t *skew_ms)
 {

@@ -7,8 +7,7 @@
 
 #include "mta/queue/queue.h"
 
-/* Stored as the `form` of an item that is not cleared. Older releases read this value as
- * "unknown". */
+/* Stored as the `form` of an item that is not cleared. */
 enum { MTA_FORM_UNOFFERED = 1 << 16 };
 
 /* Returns the value for the member `form` of the item's stored history. */

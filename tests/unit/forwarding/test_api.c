@@ -225,19 +225,18 @@ static void test_a_preview_counts_the_addresses_of_all_nodes(void **state)
     assert_null(json_object_get(get(0, "queue?filter=to:P1,a%7Cb"), "hints"));
 }
 
-/* A node of release 0.7.0 counts no addresses, so the client can tell how many are missing. */
-static void test_a_preview_is_merged_with_that_of_an_older_node(void **state)
+static void test_a_preview_is_approximate_if_that_of_one_node_is(void **state)
 {
-    json_t *answers = json_pack("{s:{s:i, s:{s:{s:i}}}, s:{s:i, s:i, s:b, s:{s:{s:i}}}}", "old",
-                                "matched", 3, "by", "priority", "normal", 3, "new", "matched", 2,
-                                "examined", 2, "approximate", true, "by", "sender", ANN, 2);
+    json_t *answers = json_pack("{s:{s:i, s:i, s:{s:{s:i}}}, s:{s:i, s:i, s:b, s:{s:{s:i}}}}", "a",
+                                "matched", 3, "examined", 3, "by", "sender", ANN, 3, "b", "matched",
+                                4, "examined", 2, "approximate", true, "by", "sender", ANN, 2);
     json_t *preview = merge_previews(answers, NULL);
 
     (void)state;
-    assert_number(preview, "matched", 5);
-    assert_number(preview, "examined", 2);
+    assert_number(preview, "matched", 7);
+    assert_number(preview, "examined", 5);
     assert_true(x4_json_flag(preview, "approximate"));
-    assert_number(json_object_get(json_object_get(preview, "by"), "sender"), ANN, 2);
+    assert_number(json_object_get(json_object_get(preview, "by"), "sender"), ANN, 5);
     json_decref(preview);
     json_decref(answers);
 }
@@ -840,7 +839,7 @@ int main(void)
         CASE(test_a_job_is_counted_as_a_whole),
         CASE(test_no_node_acts_if_another_refuses_the_filter),
         CASE(test_a_preview_counts_the_addresses_of_all_nodes),
-        CASE(test_a_preview_is_merged_with_that_of_an_older_node),
+        CASE(test_a_preview_is_approximate_if_that_of_one_node_is),
         CASE(test_a_listing_is_whole_while_a_queue_moves),
         CASE(test_a_dead_node_is_told_and_its_queue_stays_in_reach),
         CASE(test_items_that_cannot_be_read_are_not_left_out),

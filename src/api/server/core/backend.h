@@ -5,7 +5,7 @@
  * the event loop's thread), with one of the admin_reply_*() functions. A client that went away
  * changes nothing: finish it all the same. Before admin_free() every reply must be finished.
  *
- * The DN of a path has been found in the directory. Texts are UTF-8, except on lenient routes.
+ * The DN of a path has been found in the directory. Texts are UTF-8.
  * The backend answers with JSON as api/spec/types describes it; names of fields are lower case,
  * words joined by '-', times are milliseconds since 1970 UTC in fields that end in "-ms". */
 #pragma once
