@@ -395,6 +395,7 @@ int route_each_overlap(const struct route_table *t, struct slice space, struct a
 
         if (relation == DISJOINT)
             continue;
+        overlap.is_ambiguity = relation == SAME_PRMD;
         overlap.is_more_specific = relation == MAY_OVERLAP &&
                                    route_compare_rank(row, &own, false) < 0 &&
                                    route_compare_rank(row, &own, true) < 0;

@@ -35,6 +35,9 @@ int route_space_with_blank_admd(struct slice space, struct arena *arena, const c
 struct route_overlap {
     struct route_match other;
     bool is_more_specific; /* The other space takes precedence for all shared addresses. */
+    /* The spaces name one PRMD under two ADMDs. Instead of an intersection, the visitor gets the
+     * other space with a blank ADMD, which is ambiguous while both exist. */
+    bool is_ambiguity;
 };
 
 struct route_overlap_visitor {

@@ -67,7 +67,8 @@ struct overlap_search {
     struct route_findings findings;      /* results for the whole address space */
     const struct mta_settings *settings; /* the configuration whose routing table is searched */
     size_t count;
-    bool has_warned; /* At least one overlap has caused a warning. */
+    bool is_ambiguity; /* of the current overlap */
+    bool has_warned;   /* At least one overlap has caused a warning. */
 };
 
 /* A more specific address space takes precedence over the changed one, so its main route is
@@ -97,16 +98,26 @@ static bool is_affected(void *ctx, const struct route_overlap *overlap)
         return false;
     }
     search->count++;
+    search->is_ambiguity = overlap->is_ambiguity;
     return true;
 }
 
+static bool sample_space(struct route_diff *d, const struct route_sample *whole, unsigned tables);
+
+/* The addresses of an ambiguity lie outside the changed space, and so have overlaps of their own.
+ */
 static void sample_overlap(void *ctx, const char *common)
 {
     struct overlap_search *search = ctx;
     const struct route_sample part = {SCOPE_SPACE, common, .cause = search->whole->cause,
                                       .wider = &search->findings};
+    struct route_diff *d = search->diff;
 
-    search->has_warned |= sample_forms(search->diff, part).has_warned;
+    if (search->is_ambiguity &&
+        route_diff_is_new(d, arena_printf(&d->texts, "ambiguity %s", common)))
+        search->has_warned |= sample_space(d, &part, IN_BOTH_TABLES);
+    else
+        search->has_warned |= sample_forms(d, part).has_warned;
 }
 
 static void sample_overlaps(struct overlap_search *search, const struct mta_settings *settings)

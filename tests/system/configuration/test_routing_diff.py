@@ -140,6 +140,13 @@ def test_the_lines_and_the_warning_of_a_change(mta, name):
         assert answer['harms'][0]['causes'] == [answer['harms'][0]['object']] == list(change)
 
 
+def test_a_blank_admd_that_is_no_longer_ambiguous_leaves_a_third_route(mta):
+    start = {TO_PARIS: spaces('C=FR; A=ONE; P=PARIS; O=Test'), TO_BERNE: spaces('C=FR; P=PA*; O=Sales'),
+             TO_ZUG: connector(HERE, ZUG, **spaces('C=FR; A=TWO; P=PARIS'))}
+    answer = plan(mta, start, {TO_PARIS: spaces()})
+    assert 'Mail for O=Sales; P=PARIS; A= ; C=FR: was to berne, now to zug' in lines(answer)
+
+
 def backup_lines(answer):
     return [line['text'] for line in answer.get('routing', {}).get('backups', [])]
 
