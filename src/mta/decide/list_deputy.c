@@ -162,7 +162,8 @@ static enum taker judge_elsewhere(struct mta_work *w, const struct or_address *t
     return mta_route_address(w, to).to_1984 ? NO_TAKER : TAKER_ELSEWHERE;
 }
 
-/* Any end but a list or a connector leaves s->found as it is. */
+/* Changes s->found only if the member's mail leads to a list or a connector. A delivery or a
+ * failure keeps the result that follow_mailbox() has assumed. */
 static int observe_member(void *search, struct mta_work *dry, const struct mta_step *step)
 {
     struct search *s = search;

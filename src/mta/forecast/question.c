@@ -59,8 +59,8 @@ void mta_question_mail(const struct mta_route_question *q, struct mta_question_m
         out->envelope.originator = out->recipient.name;
 }
 
-/* Nothing is assumed about these fields, because x400gw refuses mail on the strength of the answer.
- */
+/* Returns the fields of rule conditions that the question leaves open. No value is assumed for
+ * them, because x400gw refuses mail on the strength of the answer. */
 static unsigned unknown_fields(const struct mta_route_question *q, bool is_from_mailbox)
 {
     const bool has_originator = mta_question_has_originator(q);

@@ -78,7 +78,8 @@ static void on_fault(void *ctx, int error, const char *text)
 
     if (d->store && store_reports_as_condition(d->store, error))
         return;
-    if (d->inquiry && error == X4_EDENIED) /* The MTA has tried to save its counters or clock. */
+    /* The MTA still tries to save its events and statistics, which a read-only store refuses. */
+    if (d->inquiry && error == X4_EDENIED)
         return;
     LOG_EVENT(d->log, clock_wall_ms(),
               error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
