@@ -182,6 +182,17 @@ static bool is_locked(const struct daemon *d)
     return d->storage.engine == &engine_sqlite && lock_is_held(d->storage.name, holder);
 }
 
+/* The engine's own advice is to stop or start a node, and a start would send the queued mail. */
+static void advise_for_inquiry(struct daemon *d, int error)
+{
+    if (error == X4_EBUSY)
+        snprintf(d->why, sizeof(d->why), "the store is in use by a node; run --inquiry on a copy");
+    else if (error == X4_ESTATE && d->storage.engine == &engine_sqlite)
+        snprintf(d->why, sizeof(d->why),
+                 "the store is too old to be read without a conversion; copy it into a new store "
+                 "with --copy-from, and run --inquiry on that store");
+}
+
 /* With a database the node file names no directory for this file, so we use the one that the
  * service manager gives. A tool that runs outside the unit assumes the unit's directory. */
 const char *storage_history_path(char path[PATH_MAX])
@@ -243,9 +254,9 @@ int storage_open(struct daemon *d)
     error = d->inquiry && is_locked(d) ? X4_EBUSY : X4_OK;
     if (!error)
         error = store_open(&params, &d->store, d->why, sizeof(d->why));
-    if (error == X4_EBUSY && d->inquiry)
-        snprintf(d->why, sizeof(d->why), "the store is in use by a node; run --inquiry on a copy");
     if (error) {
+        if (d->inquiry)
+            advise_for_inquiry(d, error);
         tell_not_opened(d, error);
         return error;
     }

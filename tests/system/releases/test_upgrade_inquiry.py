@@ -6,7 +6,6 @@ from harness.backup import stored_bytes
 from upgrade import recording, store
 
 FILES = [
-    # Release 0.1.0 had no inquiry, and no tool reads its store before a node has converted it.
     *(pytest.param(release / 'store.tar.xz', id=f'{release.name}-store')
       for release in recording.releases('store.tar.xz') if release.name != '0.1.0'),
     *(pytest.param(release / 'database.dump.xz', id=f'{release.name}-database',
@@ -35,3 +34,12 @@ def test_an_inquiry_shows_the_mail_and_changes_nothing(world, file):
         mta.stop()
         assert contents() == before
         assert not [event for event in mta.events() if event['severity'] == 'error']
+
+
+def test_a_store_that_needs_a_conversion_is_copied_first(world):
+    with store.unpacked(world, recording.HERE / '0.1.0/store.tar.xz') as (mta, _, was):
+        status, said = mta.tool('--inquiry')
+        assert status != 0 and '--copy-from' in said
+        original = store.use_store(mta, mta.directory / 'converted')
+        assert mta.tool('--copy-from', original)[0] == 0
+        assert len(mta.start('--inquiry').queue()) == len(was['queue'])

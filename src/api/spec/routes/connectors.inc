@@ -79,4 +79,5 @@ CALL(GET, "/v1/connectors{dn}/names", VIEW, NONE, JSON, host_names,
      AT(CONNECTOR_HOME, first, ALWAYS),
      "List the host names in remote-hosts and their currently resolved addresses")
 CALL(POST, "/v1/resolve", CONFIGURE, NONE, JSON, resolve, HERE(ALWAYS),
-     "Look up a host name as a connector would", PARAMS({"name", "string", "host name"}))
+     "Look up a host name as a connector would", ONLY_READS,
+     PARAMS({"name", "string", "host name"}))
