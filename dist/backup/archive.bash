@@ -98,7 +98,7 @@ require_temporary_space() { # KIB
 
 # Creates WORK, puts the members there, and verifies their checksums.
 unpack_archive() { # FILE, or - for standard input
-    local file=$1 bytes damaged="$1 is damaged, incomplete or not a backup"
+    local file=$1 bytes damaged="$1 is damaged, incomplete or not a backup (compressed backups must use gzip)"
     [[ $file == - || -r $file ]] || fail "$file cannot be read"
     WORK=$(make_temporary_directory "$TEMP") || refuse "cannot write to $TEMP; set TMPDIR to another directory"
     remove_at_exit "$WORK"

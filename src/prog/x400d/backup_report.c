@@ -252,10 +252,11 @@ static bool count_item(void *count, const struct store_queued *queued)
     return true;
 }
 
+/* The archive and the other system mailboxes have no DN, and users do not see them as mailboxes. */
 static bool count_entry(void *count, const struct store_delivery *entry)
 {
-    (void)entry;
-    ++*(size_t *)count;
+    if (entry->mailbox.len > 0 && entry->mailbox.p[0] == '/')
+        ++*(size_t *)count;
     return true;
 }
 
@@ -266,6 +267,13 @@ static size_t count_objects(const struct directory *directory, enum conf_class_i
     for (const struct conf_object *o = NULL; (o = directory_next(directory, id, o));)
         count++;
     return count;
+}
+
+/* Nodes of different sites often have the same name, so this shows whose backup it is. */
+static void print_servers(const struct directory *directory)
+{
+    for (const struct conf_object *o = NULL; (o = directory_next(directory, CONF_SERVER, o));)
+        printf("server:    %s\n", o->dn);
 }
 
 /* The trial restore has stored the time of the backup. */
@@ -298,6 +306,8 @@ static int print_store(struct daemon *d, const struct archive *a)
         error = store_scan_items(store, count_item, &items);
     if (!error)
         error = store_scan_all_deliveries(store, count_entry, &entries);
+    if (!error)
+        print_servers(directory);
     if (!error)
         printf("store:     connectors: %zu, mailboxes: %zu, mailbox entries: %zu, queued: %zu\n",
                count_objects(directory, CONF_CONNECTOR), count_objects(directory, CONF_MAILBOX),

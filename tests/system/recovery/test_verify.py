@@ -46,6 +46,7 @@ def x(crossing, tmp_path):
     x.drop = drop_beside(x.mta, x.x400('bob'))
     settings = {**x.gateway.node, 'tls': 'off', 'passphrase-file': str(x.secret)}
     (x.mta.directory / 'gateway.yaml').write_text(json.dumps(settings))
+    x.mta.ctl('set', x.mta.place.server, 'archive=true')  # Its entries are not those of a mailbox.
     send_text(x.mta, 'bob', 'pay 100 ' * 20_000)
     x.mta.wait_idle()
     backup(x.mta, 'save', x.archive)
@@ -59,6 +60,7 @@ def test_a_good_backup_is_described_and_the_site_is_not_touched(x, tmp_path):
     before, names = folders(), set(tmp_path.iterdir())
     said = backup(x.mta, 'verify', x.archive)
     assert re.search(r'^taken: +\S+Z, \d+ (s|min) ago$', said, re.M)
+    assert re.search(f'^server: +{x.mta.place.server}$', said, re.M)
     assert re.search('^parts: +x400d files x400gw x400drop$', said, re.M)
     assert 'mailbox entries: 1, queued: 0' in said and said.endswith('site.tar can be restored.\n')
     assert folders() == before and set(tmp_path.iterdir()) == names
