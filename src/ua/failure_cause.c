@@ -84,7 +84,12 @@ static const struct cause *supplementary_cause(const char *text)
     static const struct cause doubt = {
         MTS_DOUBT_TEXT, "The next MTA has not confirmed the transfer, but may have the message",
         "Ask the recipient before you resend the message.", "connectors"};
+    static const struct cause empty_list = {
+        "the list has no members", "The list has no members who can receive the message",
+        "Ask the list owner to add members to the list, or to the lists in it.", "route"};
 
+    if (strstr(text, empty_list.name))
+        return &empty_list;
     if (strstr(text, doubt.name))
         return &doubt;
     if (amhs_reports_refusal(text, REFUSE_ORIGINATOR))
