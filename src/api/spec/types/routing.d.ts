@@ -142,6 +142,7 @@ declare namespace Api {
     members: Integer;
   }
 
+  /** A mailbox that keeps its mail and forwards a copy has a second item, for the copy. */
   interface Reached {
     address: string;
     /** The list that contains this address. Absent for the requested address itself. */

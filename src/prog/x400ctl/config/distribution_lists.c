@@ -38,7 +38,7 @@ static void summarize(const json_t *expansion, struct verdict *v)
     char rest[64] = "";
 
     if (failing)
-        snprintf(rest, sizeof(rest), "; %lld would bounce", failing);
+        snprintf(rest, sizeof(rest), "; %lld would fail", failing);
     if (reached)
         verdict_set(v, failing ? "warn" : "ok", "Mail would reach %lld recipient%s (%lld local)%s",
                     reached, plural_s(reached), here, rest);
