@@ -28,6 +28,7 @@ struct expansion {
     struct mts_recipient pattern; /* of their recipients, without a name */
     uint8_t message_bits, recipient_bits;
     size_t next, served; /* members */
+    bool has_loop;       /* A member was left out, because the message has passed that list. */
 };
 
 static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *list,
@@ -258,6 +259,7 @@ static int copy_for_some(struct mta_work *w, struct expansion *x, struct arena *
         error = mta_party_read(x->directory, x->list, item, arena, &member);
         if (!error && has_passed(x, member.key)) {
             log_loop(w, x->list, item);
+            x->has_loop = true;
         } else if (!error && is_due(w, &member)) {
             to[envelope.recipients.count] = x->pattern;
             to[envelope.recipients.count++].name = member.name;
@@ -283,13 +285,31 @@ static void fail(struct mta_work *w, const struct expansion *x, int error)
                "some members were skipped because their envelopes would be too large");
 }
 
+/* For mail that a redirection has led back to a list. That is no failure, unless no member is left
+ * to take the message. A courtesy copy comes from a member who has taken it. Returns true if the
+ * recipient has failed. */
+static bool fail_without_taker(struct mta_work *w, uint32_t i, const struct conf_object *list)
+{
+    if (w->next_history.is_courtesy_copy || mta_list_deputy_has_taker(w, i, list))
+        return false;
+    mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
+                       "mail loop: redirected to a list whose members all forward back to it");
+    return true;
+}
+
 static void finish(struct mta_work *w, const struct expansion *x)
 {
+    const bool follows_redirection = x->redirectors || mta_is_redirected(w, x->recipient);
+
     MTA_WORK_EVENT(w, EVENT_LIST_EXPANDED, EV_STR("mts-id", w->mts_id),
                    EV_STR("originator", mta_work_originator(w)), EV_STR("list", x->list->dn),
                    EV_INT("recipients", x->served), EV_INT("members", x->next));
     /* The members that were left out may be the very ones whose copies have come back. */
     if (x->next && !x->served && mta_list_end_fruitless_revisit(w, x->recipient, x->list))
+        return;
+    /* The list may contain nothing but the list of the member who forwards to it. */
+    if (!x->served && x->has_loop && follows_redirection &&
+        fail_without_taker(w, x->recipient, x->list))
         return;
     succeed(w, x->recipient, mta_list_policy(x->list).own_delivery || !x->served);
 }
@@ -407,17 +427,13 @@ static bool accepts(struct mta_work *w, uint32_t i, const struct conf_object *li
     return !r.error && !r.why;
 }
 
-/* Ends a recipient that leads to a list which has already had the message. That is no failure,
- * unless the list's members are redirected back to it and none is left to take the message. A
- * courtesy copy comes from a member who has taken it. */
+/* Ends a recipient that leads to a list which has already had the message. */
 static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_object *list,
                              bool is_loop)
 {
-    if (mta_is_redirected(w, i) && !w->next_history.is_courtesy_copy &&
-        !mta_list_deputy_has_taker(w, i, list)) {
-        mta_fail_recipient(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
-                           "mail loop: redirected to a list whose members all forward back to it");
-    } else if (is_loop) {
+    if (mta_is_redirected(w, i) && fail_without_taker(w, i, list))
+        return;
+    if (is_loop) {
         if (!mta_is_redirected(w, i))
             log_loop(w, list, mta_work_recipient(w, i));
         mta_dedup_spare_copy(w, i, list->dn);

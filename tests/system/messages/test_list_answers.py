@@ -59,6 +59,12 @@ CASES = {
     'only member forwards back': ({'all': ['ida']}, {'ida': {'deputy': 'all'}}, (), [], 1),
     'one member forwards back': ({'all': ['ida', 'ann']}, {'ida': {'deputy': 'all'}}, (), ['ann'], 0),
     'only member of both lists': ({'all': ['ida'], 'staff': ['ida']}, TO_STAFF, (), [], 1),
+    'circle of lists, and a colleague': (
+        {'all': ['ida', 'ann'], 'staff': ['all']}, TO_STAFF, (), ['ann'], 0),
+    'circle of lists, and a member of the deputy': (
+        {'all': ['ida'], 'staff': ['inner', 'gus'], 'inner': ['all']}, TO_STAFF, (), ['gus'], 0),
+    'circle of lists for a copy': (
+        {'all': ['ida'], 'staff': ['inner'], 'inner': ['all']}, BOTH_TO_STAFF, (), ['ida'], 0),
     'forwarding to an empty list': ({'all': ['ida', 'ann'], 'staff': []}, TO_STAFF, (), ['ann'], 1),
 }
 
@@ -72,6 +78,14 @@ def test_answer_agrees_with_real_mail(world, case):
     assert answer['totals']['mailbox'] == len(reached)
     assert answer['totals']['fails'] == len(failing['items']) == bounces
     assert bool(mta.reports('owner')) == bool(bounces)
+
+
+@pytest.mark.parametrize('lists', [{'staff': ['all']}, {'staff': ['inner'], 'inner': ['all']}])
+def test_a_circle_of_lists_that_reaches_nobody_is_reported(world, lists):
+    mta = start(world, {'all': ['ida'], **lists}, TO_STAFF)
+    assert mailboxes_in(ask(mta)) == send(mta) == []
+    [result] = mta.reports('owner')[0]['results']
+    assert result['diagnostic'] == 27
 
 
 def test_copy_that_a_rule_rejects(world):
