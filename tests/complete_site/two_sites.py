@@ -10,7 +10,7 @@ from harness.mta import wait_for
 from harness.pacemaker import PATIENCE
 
 from . import endpoints, guide, services
-from .forms import ActiveActive, Site
+from .forms import INSTALL_NEW_PACKAGES, ActiveActive, Site
 
 PAGE = 'second-site'
 ROUND_TRIP_MS = 20
@@ -123,6 +123,13 @@ class TwoSites(Site):
     def has_run_timer(self):
         """The first copy follows a minute after the timer's start."""
         return 'Copied to' in self.main_host.shell('journalctl -u x400-backup-copy')
+
+    def upgrade(self, after_each_step):
+        self.standby.shell(INSTALL_NEW_PACKAGES + guide.block(PAGE, 'Upgrading'))
+        assert not self.standby.shell("systemctl list-units --no-legend --state=active 'x400*'")
+        after_each_step()
+        self.main_host.shell(INSTALL_NEW_PACKAGES + guide.block('backup', 'Upgrade'))
+        after_each_step()
 
     # ---- changing sites -------------------------------------------------------------------------
 

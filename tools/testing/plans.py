@@ -319,7 +319,7 @@ def long_phases(optimised: Stage) -> list[Phase]:
     debians = [
         fresh_debian('fresh-12', '12', 'demo', *users),
         fresh_debian('packages-12', '12', 'clone', 'package', *guides, 'upgrade')
-        .reading(*USER_DOCUMENTS, *GUIDE_TESTS, UPGRADE),
+        .needing(optimised).reading(*USER_DOCUMENTS, *GUIDE_TESTS, UPGRADE),
         fresh_debian('fresh-13', '13', *users),
         fresh_debian('guides-13', '13', 'clone', *guides).reading(*USER_DOCUMENTS, *GUIDE_TESTS)]
     return [[[promised]], forms, [[stories], compiling], [[stage.within(minutes=180) for stage in debians]]]
@@ -339,7 +339,7 @@ def release() -> Plan:
     mixed = Pytest('mixed-versions', ['-m=mixed_versions', 'tests'], {**FULL, 'X400D_OLD': LAST_RELEASE})
     mixed.needing(optimised, old).described('clusters with nodes of the last release; needs a quiet machine')
     packages = fresh_debian('packages-13', '13', 'deb', 'package', 'upgrade')
-    packages.reading(*USER_DOCUMENTS, UPGRADE).within(minutes=180)
+    packages.needing(optimised).reading(*USER_DOCUMENTS, UPGRADE).within(minutes=180)
     seeds = NewSeeds('sim-new-seeds', [f'{OPTIMISED}/tests/sim/x400sim', f'--jobs={min(CORES, 16)}'])
     seeds.needing(optimised).in_idle_time().within(minutes=180)
     seeds.described('2,000 seeds of each form of the simulator, new for each release')
