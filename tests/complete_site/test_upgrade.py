@@ -6,6 +6,9 @@ X400D_PACKAGES is set (conftest.py). The partners of the second site run the pro
 import contextlib
 import re
 
+from upgrade.breaks import unintended
+from upgrade.compare import missing
+
 from . import guide
 from .conftest import needs_site
 from .forms import INSTALL_NEW_PACKAGES, PACKAGES
@@ -58,13 +61,13 @@ def check_version(hosts, packages):
         assert not host.shell("systemctl --failed --no-legend list-units 'x400*' | sed /x400-sync/d")
 
 
-def configuration(site):
-    """All that an upgrade must leave as it is."""
+def files_and_units(site):
+    """An upgrade must leave these as they are."""
     script = """
         find /etc/x400d /etc/logrotate.d/x400d -type f -printf '%u:%g %m ' -exec sha256sum {} ';' | sort
         find /etc/systemd/system/*.wants -name 'x400*' | sort
         systemctl list-units --plain --no-legend --state=active 'x400*.timer'"""
-    return site.ctl('export --secrets'), [node.shell(script) for node in site.nodes]
+    return [node.shell(script) for node in site.nodes]
 
 
 def timer_starts(site):
@@ -90,14 +93,16 @@ def berne_is_paused(site):
 
 def change_under_traffic(site, change, outage):
     """Mail flows on all paths, except that the outage keeps the mail for one partner queued."""
-    traffic, before = site.traffic, configuration(site)
+    traffic, files, objects = site.traffic, files_and_units(site), site.ctl('export --secrets')
     reachable = [path for path in traffic.paths if path.destination != 'berne']
     with outage(site):
         with traffic.flowing():
             traffic.wait_flowing(reachable)
             change(lambda: traffic.wait_flowing(reachable))
         check_version(site.nodes, NEW)
-        assert configuration(site) == before
+        assert files_and_units(site) == files
+        # The export gains the former defaults, which existing objects keep.
+        assert not unintended(missing(objects, site.ctl('export --secrets')))
         traffic.check(unreachable=['Berne'])
         assert 'Berne' in traffic.queued().values()
     traffic.check()
