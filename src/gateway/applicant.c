@@ -10,23 +10,27 @@
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/sysinfo.h>
 
-/* NTP may step the clock a little. After a larger step, the gateway only has to ask x400d again. */
-enum { BOOT_TOLERANCE_S = 10 };
+enum { ANSWER_MAX = 200, BOOT_ID_MAX = 40 };
 
-enum { ANSWER_MAX = 200 };
-
-/* The only row has the id that x400d has last admitted, or "" after a refusal, and the boot time.
+/* The only row has the id that x400d has last admitted, or "" after a refusal, and the boot's id.
  */
 static const struct state_table answer_table = {"admission", STATE_FOREVER};
 
-/* The service's unit hides the kernel's boot_id. */
-static int64_t boot_time_s(void)
+/* The service's unit hides the kernel's file, and passes the id in the environment instead. The
+ * time of the boot would not do, because it changes with each step of the clock. */
+static const char *boot_id(char id[static BOOT_ID_MAX])
 {
-    struct sysinfo host;
+    const char *given = getenv("X400_BOOT_ID");
+    FILE *file = given ? NULL : fopen("/proc/sys/kernel/random/boot_id", "re");
 
-    return sysinfo(&host) ? 0 : clock_wall_ms() / SECOND_MS - host.uptime;
+    snprintf(id, BOOT_ID_MAX, "%s", given ? given : "");
+    if (file && !fgets(id, BOOT_ID_MAX, file))
+        *id = '\0';
+    if (file)
+        fclose(file);
+    id[strspn(id, "0123456789abcdef-")] = '\0';
+    return id;
 }
 
 /* Returns NULL if x400d has never answered. */
@@ -46,17 +50,19 @@ static json_t *load_answer(const struct applicant *a)
 /* A failure is logged by the database, and only affects a later start without x400d. */
 static void save_answer(const struct applicant *a, const char *admitted_id)
 {
-    char value[ANSWER_MAX];
+    char value[ANSWER_MAX], boot[BOOT_ID_MAX];
 
-    snprintf(value, sizeof(value), "{\"admitted\": \"%s\", \"boot-s\": %lld}", admitted_id,
-             (long long)boot_time_s());
+    snprintf(value, sizeof(value), "{\"admitted\": \"%s\", \"boot\": \"%s\"}", admitted_id,
+             boot_id(boot));
     state_put(a->gateway->state, &answer_table, SLICE_NONE, slice_str(value));
 }
 
 static bool was_admitted_since_boot(const struct applicant *a, const json_t *answer)
 {
+    char boot[BOOT_ID_MAX];
+
     return x4_json_text_is(answer, "admitted", x4_json_text_or(a->instance, "id", "none")) &&
-           llabs(x4_json_int(answer, "boot-s") - boot_time_s()) <= BOOT_TOLERANCE_S;
+           x4_json_text_is(answer, "boot", boot_id(boot));
 }
 
 static void log_once(struct applicant *a, const char *reason)

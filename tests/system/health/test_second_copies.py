@@ -156,10 +156,17 @@ def test_a_copy_asks_before_it_takes_mail_but_a_restarted_gateway_does_not(s, st
 
 
 @pytest.mark.parametrize('kind', [Swim])
-def test_a_gateway_asks_again_after_a_boot(s):
+def test_a_gateway_asks_again_after_a_boot_but_not_after_a_step_of_the_clock(s, monkeypatch):
     s.program.stop()
     s.mta.stop()
-    s.calendar.advance(600)  # The uptime stays the same.
+    s.calendar.advance(600)
+    links = len(s.program.events(SWIM_LINK_UP))
+    s.start()
+    s.program.wait_event(SWIM_LINK_UP, links + 1)
+    assert not s.program.events(NOT_ADMITTED)
+
+    s.program.stop()
+    monkeypatch.setenv('X400_BOOT_ID', 32 * 'b')
     s.start()
     s.program.wait_event(NOT_ADMITTED)
     s.mta.start()
