@@ -12,6 +12,7 @@
 #include <stdlib.h>
 
 enum { ANSWER_MAX = 200, BOOT_ID_MAX = 40 };
+#define BOOT_ID_FORMAT "%39[0-9a-f-]"
 
 /* The only row has the id that x400d has last admitted, or "" after a refusal, and the boot's id.
  */
@@ -23,14 +24,12 @@ static const char *boot_id(char id[static BOOT_ID_MAX])
 {
     const char *given = getenv("X400_BOOT_ID");
     FILE *file = given ? NULL : fopen("/proc/sys/kernel/random/boot_id", "re");
+    const bool is_known = given ? sscanf(given, BOOT_ID_FORMAT, id) == 1
+                                : file && fscanf(file, BOOT_ID_FORMAT, id) == 1;
 
-    snprintf(id, BOOT_ID_MAX, "%s", given ? given : "");
-    if (file && !fgets(id, BOOT_ID_MAX, file))
-        *id = '\0';
     if (file)
         fclose(file);
-    id[strspn(id, "0123456789abcdef-")] = '\0';
-    return id;
+    return is_known ? id : "";
 }
 
 /* Returns NULL if x400d has never answered. */
