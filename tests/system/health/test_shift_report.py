@@ -166,7 +166,12 @@ def test_an_alert_that_a_crash_has_ended(office):
     office.mta.start()
     office.paris.wait_messages('bob', 1)
     office.wait_stored(STARTED, 2)
-    assert office.outages(**period) == ['until the restart']
+    # The new process may review its alerts before it has connected. The outage then outlasts the restart.
+    events = office.mta.events(STARTED, ALERT_RAISED)
+    restart = max(n for n, event in enumerate(events) if event['number'] == STARTED)
+    is_raised_again = any('be reached' in event['text'] for event in events[restart:])
+    expected = ['lasted 10 min' if is_raised_again else 'until the restart']
+    wait_for(lambda: office.outages(**period) == expected, f'the outage is shown as {expected}')
 
 
 def test_what_operators_did(office):
