@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The calls with which a decision takes part in a dry run (dry_run.h). */
+/* Passes the steps of a dry run to its observer, and limits its size (dry_run.h). */
 #include "mta/work/work.h"
 
 bool mta_dry_run_observe(struct mta_work *w, const struct mta_step *step)
