@@ -2,6 +2,7 @@
 """x400d serves one copy of each companion service. See also tests/cluster/test_copies_on_nodes.py."""
 import contextlib
 import copy
+import pathlib
 import shutil
 import socket
 import subprocess
@@ -163,6 +164,13 @@ def test_a_gateway_asks_again_after_a_boot_but_not_after_a_step_of_the_clock(s, 
     links = len(s.program.events(SWIM_LINK_UP))
     s.start()
     s.program.wait_event(SWIM_LINK_UP, links + 1)
+    assert not s.program.events(NOT_ADMITTED)
+
+    # So far the gateway has read the kernel's file. It must have saved the ID that is in the file.
+    s.program.stop()
+    monkeypatch.setenv('X400_BOOT_ID', pathlib.Path('/proc/sys/kernel/random/boot_id').read_text().strip())
+    s.start()
+    s.program.wait_event(SWIM_LINK_UP, links + 2)
     assert not s.program.events(NOT_ADMITTED)
 
     s.program.stop()
