@@ -301,6 +301,8 @@ def test_status_warns_of_an_asynchronous_standby(cold):
     cold.start(node)
     wait_told(cold, UNSAFE, words, 'WARNING')
     assert words in str(Api(node).get('/v1/status')['warnings']) and words not in str(shown(node, 'PROBLEM'))
+    line = f'warning store {node.ask("status")["store"]}: may lose accepted mail'
+    assert line in ' '.join(node.run('--brief', 'status')[1].split())
     cold.database.set('synchronous_standby_names', 'second')
     wait_for(lambda: words not in str(shown(node, 'WARNING')), 'the warning goes', every=0.1)
 

@@ -69,6 +69,9 @@ def test_changed_content_is_held_and_the_rest_goes(world, size, changes):
     assert paris.run('mailbox', 'export', 'bob', entry['entry'], '--part', 1)[1].strip() == good
     assert london.wait_event(CONTENT_DAMAGED)[0]['fields']['mts-id'] == bad
     assert london.run('status', '--check')[0] == PROBLEMS
+    fault = f'{london.store}: has damaged or missing messages'
+    assert f'problem content {fault}' in ' '.join(london.run('--brief', 'status')[1].split())
+    assert fault in london.run('node', 'list')[1]
     item = held(london.restart())[bad]
 
     london.stop()

@@ -52,6 +52,7 @@ static void show_nodes(const json_t *json)
         JSON_FOR(fault, json_object_get(node, "problems")) {
             print_labelled("PROBLEM: ", node, "node");
             print_labelled(": ", fault, "kind");
+            print_labelled(": ", fault, "object");
             print_labelled(": ", fault, "text");
             printf("\n");
         }

@@ -257,6 +257,13 @@ static void print_alert_with_symptoms(const json_t *row, const json_t *all)
     }
 }
 
+/* The text of a fault has no subject of its own. */
+static void print_fault(const char *label, const json_t *fault)
+{
+    print_fact(label, "%s %s: %s", x4_json_text_or(fault, "kind", ""),
+               x4_json_text_or(fault, "object", ""), x4_json_text_or(fault, "text", ""));
+}
+
 static void print_alerts(const json_t *status)
 {
     long long shown = 0;
@@ -275,12 +282,12 @@ static void print_alerts(const json_t *status)
     if (more)
         report_truncation(more, "alerts", "run x400ctl top or x400ctl health");
     JSON_FOR(m, json_object_get(status, "warnings"))
-        print_member_fact("warning", m, "text");
+        print_fault("warning", m);
     /* Store, listener and node faults always have an alert, so they are not repeated. Other faults
      * may have none. */
     JSON_FOR(m, json_object_get(status, "problems")) {
         if (!shown || words_index("store|listener|node", x4_json_text_or(m, "kind", "")) < 0)
-            print_member_fact("problem", m, "text");
+            print_fault("problem", m);
     }
 }
 

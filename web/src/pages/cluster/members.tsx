@@ -54,7 +54,7 @@ function Member({ node, cluster, onChange }: Props & { node: Api.ClusterNode }) 
       {MEANINGS[state] && <p>{MEANINGS[state]}</p>}
       <Facts
         facts={{
-          Problems: problems.map(({ text }) => text).join('; '),
+          Problems: problems.map(({ object, text }) => `${object}: ${text}`).join('; '),
           Started: started && <Time ms={started} age />,
           Version: node.version,
           ...(counts && {
