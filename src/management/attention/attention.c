@@ -86,7 +86,7 @@ static void save_if_severity_changed(const struct control *c, struct problem *m)
 
     if (!is_known || is_raised == (m->raised_ms != 0))
         return;
-    if (control_commits_wait(c) || mta_is_inquiry(c->p.mta))
+    if (control_commits_wait(c))
         return;
     m->raised_ms = is_raised ? mta_wall(c->p.mta) : 0;
     save_note(c, m);
@@ -205,7 +205,7 @@ static void end_acknowledgement(const struct control *c, struct problem *m)
 {
     const bool was_acknowledged = json_object_del(m->note, "owner") == 0;
 
-    if (was_acknowledged && !control_commits_wait(c) && !mta_is_inquiry(c->p.mta))
+    if (was_acknowledged && !control_commits_wait(c))
         save_note(c, m);
 }
 
@@ -593,7 +593,7 @@ struct attention *attention_new(struct control *c)
     list_init(&a->fetches);
     arena_init(&a->arenas[0], CONTROL_ARENA);
     arena_init(&a->arenas[1], CONTROL_ARENA);
-    if (!c->cluster_view)
+    if (!c->cluster_view && !mta_is_inquiry(c->p.mta))
         load_notes(a);
     task_wake_in(a, EVALUATION_MS);
     return a;

@@ -22,6 +22,8 @@ const struct rule policy_rules[] = {
     /* The server */
     {"path", EACH_FAULT, path_is_displaced,
         ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED},
+    {"inquiry", EACH_FAULT, is_inquiry,
+        ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED},
     {"store", EACH_FAULT, store_refuses,
         ALERT_CRITICAL, AT_ONCE,     BY_CONDITION, UNDIRECTED, ATTENTION_STOPPED},
     {"store-damaged", THIS_NODE, database_is_damaged,

@@ -33,6 +33,8 @@ static struct condition outbound_state(const struct control *c, const struct mta
     if (!f->enabled)
         return (struct condition){STOPS, OFF, "disabled", "is disabled: ",
                                   "outbound mail is queued, and inbound connections are rejected"};
+    if (mta_is_inquiry(control_mta(c)))
+        return (struct condition){STOPS, OFF, "closed", "is closed: ", "x400d is in inquiry mode"};
     if (f->maintenance_until_ms)
         return (struct condition){STOPS, OFF, "maintenance", "is paused for maintenance"};
     if (f->paused)

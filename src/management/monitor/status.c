@@ -40,6 +40,14 @@ static void add_store_fault(const struct control *c, json_t *list, json_t *text)
     control_add_fault(list, "store", c->p.store_path, text);
 }
 
+/* Adds a fault that is independent of the store's other faults, and has its own alert. */
+static void add_store_part_fault(const struct control *c, json_t *list, const char *part,
+                                 json_t *text)
+{
+    json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:o}", "kind", "store", "object",
+                                          c->p.store_path, "part", part, "text", text));
+}
+
 static void add_conditions(const struct control *c, json_t *list, enum database_condition from,
                            enum database_condition to)
 {
@@ -102,18 +110,15 @@ static void add_store_faults(const struct control *c, json_t *list)
             json_sprintf("only %lld MiB free, %lld MiB required: refusing new messages%s",
                          (long long)left, (long long)wanted, largest));
     if (mta_is_inquiry(c->p.mta))
-        add_store_fault(
-            c, list,
+        add_store_part_fault(
+            c, list, "inquiry",
             json_string(
                 "was opened with --inquiry: it is only read, and no mail is received or sent"));
     if (audit && audit->has_copy && log_audit_has_copy(audit->files, audit->database))
-        json_array_append_new(
-            list,
-            json_pack("{s:s, s:s, s:s, s:o}", "kind", "store", "object", c->p.store_path, "part",
-                      "log", "text",
-                      json_sprintf("has lost commits because its write-ahead log was damaged: "
-                                   "see event 20104, then %s",
-                                   log_audit_advice(audit->files, audit->database))));
+        add_store_part_fault(c, list, "log",
+                             json_sprintf("has lost commits because its write-ahead log was "
+                                          "damaged: see event 20104, then %s",
+                                          log_audit_advice(audit->files, audit->database)));
     if (mta_has_damage(c->p.mta))
         control_add_fault(
             list, "content", c->p.store_path,

@@ -91,6 +91,18 @@ def test_a_code_works_once_in_parallel_on_another_node_and_without_x400d(console
     assert Client(console.start()).sign_in('ann', code=second).status == 401
 
 
+def test_a_code_works_once_in_an_inquiry(consoles):
+    console = consoles()
+    console.account('ann', totp_secret=SECRET)
+    console.stop()
+    console.mta.stop()
+    console.mta.start('--inquiry')
+    client, typed = Client(console.start()), code()
+    assert client.sign_in('ann', code=typed).status == 200
+    assert [alert['rule'] for alert in client.get('/api/v1/attention')] == ['inquiry']
+    assert Client(console).sign_in('ann', code=typed).status == 401
+
+
 def test_the_only_administrator_gets_back_in_on_the_machine(consoles):
     console = consoles()
     console.account('ada', 'administrator', totp_secret=SECRET)

@@ -377,6 +377,15 @@ def test_force_takes_what_is_left(saved):
     wait_for(lambda: len(again.queue()) == len(held(again)) == 2, 'two are sent, two held')
 
 
+def check_health_of_inquiry(mta):
+    [alert] = Api(mta).get('/v1/attention')
+    assert (alert['rule'], alert['offers']) == ('inquiry', []) and 'no action is needed' in alert['text']
+    health = mta.ctl('status')['verdict']
+    assert (health['level'], health['text']) == ('critical', 'x400d is in inquiry mode')
+    assert health['detail'].startswith('No mail is flowing')
+    assert health['connectors'] == {'all': 1, 'passing': 0}
+
+
 def test_inquiry_changes_nothing(world, tmp_path):
     london, paris = Place('london'), Place('paris', country='FR')
     own = site(london, [paris], server={'archive': True})
@@ -385,6 +394,7 @@ def test_inquiry_changes_nothing(world, tmp_path):
                      (london.user('bob'), ('--deferred', '+1h'))):
         send(mta, to, 100, *more)
     mta.ctl('backup', tmp_path / 'b.tar')
+    assert not holding(mta, 'inquiry')
     beside = world.mta(london, own, 'beside', store=mta.store)
     assert 'run --inquiry on a copy' in beside.tool('--inquiry')[1]
     mta.stop()
@@ -395,12 +405,14 @@ def test_inquiry_changes_nothing(world, tmp_path):
     restored = world.mta(london, own, 'restored')
     assert restored.tool('--inquiry')[0] == CONFIG
     assert len(restored.start('--restore', tmp_path / 'b.tar', '--inquiry').queue()) == 3
+    check_health_of_inquiry(restored)
     restored.stop()
 
     before = stored_bytes(mta)
     with socket.create_server((paris.address, paris.port)) as peer:
         earlier_events = len(mta.events())
         mta.start('--inquiry').wait_event(INQUIRY)
+        check_health_of_inquiry(mta)
         items = mta.queue()
         assert {item['waits-for'] for item in items} == {'a restart without --inquiry'}
         for order in (('connector', 'open', london.connector(paris)),

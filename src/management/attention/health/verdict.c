@@ -66,7 +66,8 @@ enum { RANK_DISTRESS = -2, RANK_HALTED = -1 };
  * not change, because they are compared with ranks from the other nodes of a cluster. */
 static int rank_of(const struct finding *f)
 {
-    const bool halts = f->severity == ALERT_CRITICAL && finding_is(f, "node-not-ready");
+    const bool halts = f->severity == ALERT_CRITICAL &&
+                       (finding_is(f, "node-not-ready") || finding_is(f, "inquiry"));
     const int severity_rank = ALERT_CRITICAL - (int)f->severity;
     /* Among notices, a current condition ranks ahead of past events. */
     const bool is_state_notice = f->severity == ALERT_NOTICE && !f->event;

@@ -91,7 +91,7 @@ static void report_stacks(const struct subject *s, const struct finding *f,
     const struct mta *mta = s->c->p.mta;
     const struct conf_object *stack = NULL;
 
-    if (s->c->cluster_view || mta_is_inquiry(mta))
+    if (s->c->cluster_view)
         return;
     while (
         (stack = directory_next_within(mta_directory(mta), mta_server(mta), CONF_STACK, stack))) {

@@ -81,6 +81,9 @@ static void test_rules(const struct subject *s, enum scope scope)
 
     if (s->duty && !mta_is_home(s->duty))
         return;
+    /* Late mail, silent gateways and the like are normal in an inquiry, which refuses the fixes. */
+    if (scope != EACH_FAULT && mta_is_inquiry(s->c->p.mta))
+        return;
     for (const struct rule *rule = policy_rules; rule->name; rule++) {
         struct finding f;
 

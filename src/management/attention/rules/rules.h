@@ -164,9 +164,9 @@ const char *drop_fault_of_mailbox(const struct subject *s, const char *dn);
 const char *token_fault_of_mailbox(const struct subject *s, const char *dn);
 
 /* The rules, in the order of policy.c */
-rule_fn path_is_displaced, store_refuses, database_standby_is_unusable, database_is_damaged,
-    content_is_damaged, does_not_listen, file_is_invalid, file_needs_renewal, disk_fills,
-    backup_has_failed, backup_is_old, standby_copy_is_overdue, source_is_behind,
+rule_fn path_is_displaced, is_inquiry, store_refuses, database_standby_is_unusable,
+    database_is_damaged, content_is_damaged, does_not_listen, file_is_invalid, file_needs_renewal,
+    disk_fills, backup_has_failed, backup_is_old, standby_copy_is_overdue, source_is_behind,
     users_have_no_stack, centre_has_no_archive, users_near_limit;
 rule_fn stack_lacks_all_addresses, stack_lacks_address, gateway_lacks_address,
     console_lacks_address;

@@ -29,11 +29,28 @@ static bool commits_await_standby(const struct subject *s)
     return store_has_condition(control_store(s->c), DATABASE_AWAITS_STANDBY, NULL, 0);
 }
 
+static bool is_inquiry_fault(const struct subject *s)
+{
+    return x4_json_text_is(s->fault, "part", "inquiry");
+}
+
+/* The alert is critical because an inquiry on the production store stops the site's mail. */
+bool is_inquiry(const struct subject *s, struct finding *f)
+{
+    if (!is_inquiry_fault(s))
+        return false;
+    f->headline = "x400d is in inquiry mode";
+    f->text = TEXT("The store %s is only read. If it is a copy, no action is needed. If it is the "
+                   "production store, restart x400d without --inquiry",
+                   x4_json_text_or(s->fault, "object", ""));
+    return true;
+}
+
 bool store_refuses(const struct subject *s, struct finding *f)
 {
     const char *text = x4_json_text_or(s->fault, "text", "");
 
-    if (strcmp(x4_json_text_or(s->fault, "kind", ""), "store") != 0)
+    if (!x4_json_text_is(s->fault, "kind", "store") || is_inquiry_fault(s))
         return false;
     f->part = TEXT("%s", x4_json_text_or(s->fault, "part", ""));
     if (!x4_json_text(s->fault, "part"))
