@@ -58,5 +58,5 @@ restore_mailbox() { # FILE MAILBOX
     remove_at_exit "$SCRATCH"
     write_scratch_node_file "$SCRATCH/db" "$(values_of user <<<"$site")" "$(values_of server <<<"$site")"
     start_inquiry "$SCRATCH"
-    x400ctl --socket "$socket" mailbox restore --from-socket "$SCRATCH/db/ctl" "${MAILBOX_OPTIONS[@]}" -- "$2"
+    x400ctl --socket "$socket" mailbox restore --from-socket "$SCRATCH/db/ctl" ${FORCE:+--force} "${MAILBOX_OPTIONS[@]}" -- "$2"
 }

@@ -471,6 +471,7 @@ const struct command commands[] = {
      {{"from-socket", "PATH", "control socket of an x400d --inquiry that runs on the backup"},
       {"to", "MAILBOX", "restore to this mailbox instead"},
       {"filter", "FILTER", "only entries that match"},
+      FORCE("accept a backup of another site"),
       DRY_RUN}},
     {"mailbox confirm", "MAILBOX ENTRY", cmd_mailbox_confirm,
      "Send the receipt that a message requests",

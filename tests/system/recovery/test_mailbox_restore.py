@@ -7,6 +7,7 @@ from harness import apdu
 from harness.api import Api
 from harness.backup import backup
 from harness.office import text_of
+from harness.site import Place, site
 from harness.tester import ipm
 
 pytestmark = pytest.mark.unrecorded('the tests are about stored mail')
@@ -90,6 +91,39 @@ def test_a_large_renamed_mailbox_from_a_backup_of_the_store(office, tmp_path, fo
     assert mta.entries('dora') == saved
     file.write_bytes(file.read_bytes()[:20000])
     assert 'nothing was restored' in backup(mta, 'restore-mailbox', file, 'bob', status=1)
+
+
+def save_one_message(world, place, file):
+    mta = world.mta(place, site(place), file.stem).start()
+    mta.send(place.user('bob'), [place.user('ann')])
+    mta.wait_messages('ann', 1)
+    mta.ctl('backup', file)
+    return mta
+
+
+@pytest.mark.parametrize('name', ['paris', 'london'])
+def test_a_backup_of_another_site_needs_force(world, tmp_path, name):
+    file = tmp_path / 'other.tar'
+    save_one_message(world, Place(name, country='FR'), file).stop()
+    mta = world.single().restart()  # Its entry numbers are now above those of the backup.
+    assert mta.place.name == 'london'
+    for options in ['--dry-run'], ['--yes']:
+        assert 'backup is of another site' in backup(mta, 'restore-mailbox', *options, file, 'ann', status=1)
+    assert not mta.entries('ann')
+    assert backup(mta, 'restore-mailbox', '--force', file, 'ann') == '1 entry restored\n'
+
+
+def test_a_site_knows_its_backup_after_a_move_and_with_a_new_name_and_domain(world, tmp_path):
+    london, file = Place('london'), tmp_path / 'old.tar'
+    save_one_message(world, london, file).stop()
+    moved = world.mta(london, site(london), 'new-host')
+    assert moved.tool('--restore', file)[0] == 0
+    empty(moved.start(), 'ann')
+    api = Api(moved)
+    assert api.ask('PATCH', f'/v1/objects{london.server}', {'mta-name': 'thames'}).status == 200
+    domain = {'country': 'GB', 'admd': 'NEW', 'prmd': 'THAMES'}
+    assert api.ask('PATCH', f'/v1/objects{london.base}', {'gdi': domain}).status == 200
+    assert backup(moved, 'restore-mailbox', file, 'ann') == '1 entry restored\n'
 
 
 def upload_records(mta, other):

@@ -3,6 +3,7 @@
  * runs on a backup. That daemon can open the stores of all releases, in SQLite or PostgreSQL. */
 #include "prog/x400ctl/mail/mail.h"
 
+#include "conf/schema/dn.h"
 #include "prog/x400ctl/request/bulk.h"
 #include "ua/submission.h"
 
@@ -72,6 +73,52 @@ static void select_missing(struct bulk *b, struct restore *restore)
     }
 }
 
+/* Returns the site of a mailbox, as the API type DirectoryObject, or NULL after a failure. */
+static const json_t *fetch_site(struct bulk *b, struct ctl *source, const char *mailbox)
+{
+    const char *end = mailbox;
+    char site[CONF_DN_MAX + 1];
+
+    conf_dn_step(&end); /* the organization */
+    conf_dn_step(&end);
+    snprintf(site, sizeof(site), "%.*s", (int)(end - mailbox), mailbox);
+    return fetch(source, "/v1/objects", site, &b->status);
+}
+
+static const json_t *domain_of(const json_t *site)
+{
+    return json_object_get(json_object_get(site, "object"), "gdi");
+}
+
+/* A store has no identifier, but a site cannot be renamed. Two sites may have the same name, for
+ * example in two countries. Their domains then differ, although the live site has not been edited
+ * since the saved revision. */
+static bool is_same_site(const json_t *saved, const json_t *live)
+{
+    if (!conf_dn_equal(x4_json_text_or(saved, "dn", ""), x4_json_text_or(live, "dn", "")))
+        return false;
+    if (x4_json_int(live, "revision") > x4_json_int(saved, "revision"))
+        return true;
+    return !domain_of(saved) || json_equal(domain_of(saved), domain_of(live));
+}
+
+static void refuse_other_site(struct bulk *b, struct restore *restore)
+{
+    const json_t *saved, *live;
+
+    if (b->status != EXIT_DONE || args_option(&b->ctl->args, "force"))
+        return;
+    saved = fetch_site(b, &restore->backup, restore->from);
+    live = fetch_site(b, b->ctl, restore->to);
+    if (b->status != EXIT_DONE || is_same_site(saved, live))
+        return;
+    b->status = complain(EXIT_REFUSED,
+                         "the backup is of another site: the name or the domain of its site %s "
+                         "differs from that of %s; nothing was restored. Use a backup of this "
+                         "site, or --force to copy the other site's mail",
+                         x4_json_text(saved, "dn"), x4_json_text(live, "dn"));
+}
+
 int cmd_mailbox_restore(struct ctl *ctl)
 {
     static struct restore restore; /* A struct ctl is large. */
@@ -98,6 +145,7 @@ int cmd_mailbox_restore(struct ctl *ctl)
         complain(
             0,
             "specify the name that the mailbox has in the backup, and its current name with --to");
+    refuse_other_site(&b, &restore);
     select_missing(&b, &restore);
     x4_json_replace(&ctl->hints, restore.backup.hints); /* The backup is what is searched. */
     status = bulk_run(&b);
