@@ -8,8 +8,6 @@ import itertools
 import json
 import shutil
 import signal
-import sqlite3
-import subprocess
 
 from harness import journal
 from harness.aftn import CHECK, Message, service
@@ -20,14 +18,15 @@ from harness.console import trust
 from harness.mta import wait_for
 from harness.site import Place
 from aftn.test_aftn_link import ignore
-from upgrade import clock, recording, results
+from upgrade import clock, instances, recording, results
 from upgrade.recording import NOWHERE
 from upgrade.store import OPERATOR
 
 TABLES = {'journal', 'channel', 'queue', 'plans', "plans WHERE rejected_addressees != ''", 'parts', 'cases',
           'cases WHERE closed_ms', 'memos', 'distress', 'postponed', 'edition_pages',
           *(f"kept WHERE kind = '{k}'"
-            for k in ('settings', 'seal', 'tallies', 'silent', 'counted', 'order', 'clock', 'file-names'))}
+            for k in ('settings', 'seal', 'tallies', 'silent', 'counted', 'order', 'clock', 'file-names',
+                      'admission'))}
 BLOCK = 512  # entries, which are enough to get into the text index
 
 # These have passed, and may still be answered.
@@ -285,17 +284,11 @@ def record_one_gateway(x, out, name, facts):
 
 def reseal(state):
     """x400aftn knows a copy of its state by the inode and the birth of an empty file, and keeps it from the
-    line. An upgrade makes no copy, so the state is told those of the unpacked file. Closing the database
-    would empty its log, which the gateway is to read, so the files are put back as they were before that."""
+    line. An upgrade makes no copy, so the state is told those of the unpacked file."""
     [seal] = state.glob('seal.*')
-    inode, birth = subprocess.check_output(['stat', '-c', '%i %.9W', seal], text=True).split()
+    inode, birth = instances.identity(seal).split()
     text = f'{seal.name} {inode} {birth[:-10]}.{int(birth[-9:])}'
-    with contextlib.closing(sqlite3.connect(state / 'state.db')) as db:
-        with db:
-            db.execute("UPDATE kept SET value = ? WHERE kind = 'seal'", [text.encode()])
-        files = {path: path.read_bytes() for path in (state / 'state.db', state / 'state.db-wal')}
-    for path, octets in files.items():
-        path.write_bytes(octets)
+    instances.update_gateway(state, "UPDATE kept SET value = ? WHERE kind = 'seal'", text.encode())
 
 
 @contextlib.contextmanager
@@ -309,6 +302,7 @@ def opened(world, release):
         for name, centre in x.centres.items():
             reseal(x.states[name])
             centre.next_number, centre.expected = was['next'][name]
+        instances.keep(x.mta.store, x.directory)
         x.tester.local_ids = (f'later.{n}' for n in itertools.count())
         x.mta.start()
         x.apply(x.objects)
@@ -327,6 +321,7 @@ def one_gateway_opened(world, release, name, line='ack', state='state'):
     with TwoCircuits(world, was['made-ms'], line) as x:
         (kept / 'store').rename(x.mta.store)
         reseal((kept / state).rename(x.gateway.state))
+        instances.keep(x.mta.store, x.directory)
         x.centre.next_number, x.centre.expected = was['next']
         x.tester.local_ids = (f'later.{n}' for n in itertools.count())
         x.mta.start()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a store keeps for the mail API: valid, revoked and orphaned tokens, an idempotency key, delivery
+"""What a store keeps for the mail API: valid, revoked and orphaned tokens, idempotency keys, delivery
 statuses, and the data that decides whether an application's cursor is still valid."""
 import contextlib
 
@@ -10,6 +10,8 @@ from harness.mta import wait_for
 KEY = 'order-18'
 ORDER = {'to': ['buyer'], 'bcc': ['filing'], 'subject': 'order', 'text': 'Größe 5\n', 'report': 'delivery',
          'attachments': [attachment('order.bin', bytes(range(256)))]}
+FAILED_KEY = 'order-19'
+FAILED_ORDER = {'to': ['/S=nobody/O=Test/PRMD=LONDON/ADMD= /C=GB/'], 'text': 'x'}
 MAILBOX = 'erp orders'  # Its name was "erp" when the tokens were created.
 
 
@@ -50,10 +52,11 @@ def fill(mta):
     with serving(mta) as console:
         application = Application(console, secrets['active'])
         sent = application.send(KEY, **ORDER)
-        wait_for(lambda: len(application.ids()) == 2, 'both reports have arrived')
+        failed = application.send(FAILED_KEY, **FAILED_ORDER)
+        wait_for(lambda: len(application.ids()) == 3, 'all reports have arrived')
         outdated = application.get('inbox')['next']
         inherit_mail(mta)
         facts = {'secrets': secrets, 'sent': sent, 'status': application.get('status', id=sent['id']),
-                 'outdated-cursor': outdated, 'inbox': application.get('inbox')}
+                 'failed': failed, 'outdated-cursor': outdated, 'inbox': application.get('inbox')}
     wait_for(lambda: any(token.get('used-ms') for token in mta.ctl('token', 'list')), 'the use is saved')
     return {**facts, 'tokens': mta.ctl('token', 'list')}

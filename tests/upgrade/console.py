@@ -122,6 +122,8 @@ class Tour:
         subjects = self.ask('GET', '/decode/subjects', of=f'{box}/heads', ids=entry)
         self.seen['GET /decode/subjects ids of']['fields'] = fields({'{id}': subjects[str(entry)]})
         self.ask('GET', '/export/archive', filter='direction:sent')
+        for selector in 'ids', 'except':
+            self.ask('GET', '/export/archive', filter='direction:sent', **{selector: 1})
         later = {**form, 'attachments': [], 'in-reply-to': reading['id'], 'bcc': [],
                  'forward': {'mailbox': place.mailbox('bob'), 'id': entry},
                  'deferred-until-ms': clock.now_ms() + 3600_000}
@@ -155,6 +157,9 @@ class Tour:
         self.ask('POST', '/totp/secret', named='/totp/secret, without the password again')
         self.client.sign_in('ada')
         self.ask('POST', '/password', {'account': ACCOUNTS + 'vera', 'password': 'another horse'})
+        new_account = {'account': ACCOUNTS + 'otto', 'password': PASSWORD, 'create': {'role': 'operator'}}
+        review = self.ask('POST', '/password', new_account, **{'dry-run': 1})
+        self.ask('POST', '/password', new_account, comment='new', **{'if-revision': review['revision']})
         secret = self.ask('POST', '/totp/secret')['secret']
         step = step_now()
         self.ask('POST', '/totp', {'secret': secret, 'code': code(step, secret)})

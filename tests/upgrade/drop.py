@@ -9,13 +9,14 @@ import json
 import os
 import re
 import shutil
+import zlib
 
 from harness import apdu
-from harness.drop import ORDER, SAFE, Drop
+from harness.drop import ORDER, Drop, order
 from harness.mta import wait_for
 from harness.p1client import P1Client
 from harness.site import site
-from upgrade import clock, recording, store
+from upgrade import clock, instances, recording, store
 
 # The build of a release has no tests, so the library that kills x400drop comes from this tree's build.
 FAULTY = recording.ROOT / 'build/tests/system/faulty-steps.so'
@@ -26,7 +27,13 @@ PARTNERS = {'bob': {'addresses': [LONDON.user('bob')], 'receipt': True, 'send-as
 
 
 def content(name):
-    return ORDER + name.encode()
+    """Each name gives another interchange, because x400drop holds a repeated one."""
+    return order(zlib.crc32(name.encode())) + name.encode()
+
+
+def recorded_content(was, name):
+    """In the recordings up to 0.8.0, all files have the same interchange."""
+    return content(name) if was.get('distinct-interchanges') else ORDER + name.encode()
 
 
 def put(drop, partner, name, octets=None):
@@ -152,7 +159,7 @@ def lose_answer(mta):
 def record(world, out):
     mta = world.mta(LONDON, site(LONDON, [PARIS], ('ann', 'bob', 'cy', 'edi', 'unanswered'),
                                  stack={'port': 0}, **{'open-interval': 600})).start()
-    stages = crash_everywhere(mta, lambda mailbox: to_itself(mta, mailbox, SAFE))
+    stages = crash_everywhere(mta, lambda mailbox: to_itself(mta, mailbox, {}))
     lose_answer(mta)
     drop = Drop(mta, 'edi', PARTNERS)
     leave_uncertain(drop)
@@ -165,8 +172,9 @@ def record(world, out):
     for mailbox in 'edi', 'unanswered', *stages:
         shutil.copytree(mta.directory / f'drop-{mailbox}/folders', kept / mailbox)
     recording.pack(kept, out / 'drop.tar.xz')
-    recording.write(out / 'drop.json', {'stages': stages, 'stage-settings': SAFE, 'states': states(drop),
-                                        'received': received, 'made-ms': clock.now_ms()})
+    recording.write(out / 'drop.json', {'stages': stages, 'stage-settings': {}, 'states': states(drop),
+                                        'distinct-interchanges': True, 'received': received,
+                                        'made-ms': clock.now_ms()})
 
 
 @contextlib.contextmanager
@@ -177,11 +185,13 @@ def opened(world, release):
             drop = to_itself(mta, mailbox, was.get('stage-settings', {}))
         else:
             drop = Drop(mta, mailbox, PARTNERS)
-        (world.directory / 'drop' / mailbox).rename(drop.folders)
+        (kept / mailbox).rename(drop.folders)
         return drop
 
-    was = recording.read(release / 'drop.json')
+    was, kept = recording.read(release / 'drop.json'), world.directory / 'drop'
     recording.unpack(release / 'drop.tar.xz', world.directory)
+    instances.keep(kept / 'store', world.directory,
+                   lambda folders: kept / folders.parent.name.removeprefix('drop-'))
     with clock.set_to(was['made-ms']):
-        mta = world.mta(LONDON, site(LONDON), store=world.directory / 'drop/store').start()
+        mta = world.mta(LONDON, site(LONDON), store=kept / 'store').start()
         yield mta, drop_of, was

@@ -7,13 +7,12 @@ import contextlib
 import json
 import os
 import shutil
-import subprocess
 
-from harness.drop import SAFE, Drop, edifact, x12
+from harness.drop import Drop, edifact, x12
 from harness.mta import wait_for
 from harness.p1server import P1Server
 from harness.site import Place, site
-from upgrade import clock, recording, results
+from upgrade import clock, instances, recording, results
 from upgrade.drop import LONDON, PARIS, PARTNERS, from_carl, leave_uncertain, put
 
 DAY = 86400
@@ -27,7 +26,7 @@ REPORTED = {'handed-over': edifact(10), 'bounced': edifact(11), 'expired': edifa
 def new_drop(mta):
     partners = {'self': {'addresses': [LONDON.user('edi')], 'send-as': 'file'}, 'quiet': PARTNERS['quiet'],
                 'carl': PARTNERS['carl']}
-    return Drop(mta, 'edi', partners, **SAFE)
+    return Drop(mta, 'edi', partners)
 
 
 def exchange(drop):
@@ -129,10 +128,6 @@ def point_notes_at_unpacked_files(folders):
         path.rename(path.with_name(f'note {inode} {version}'))
 
 
-def identity(path):
-    return subprocess.check_output(['stat', '-c', '%i %.9W', path], text=True).strip()
-
-
 def point_attempts_at_unpacked_files(folders):
     """A failed file is identified by its inode number and creation time, and so are the folders. x400drop
     would otherwise treat the unpacked folders as a copy, in which identities prove nothing."""
@@ -140,7 +135,8 @@ def point_attempts_at_unpacked_files(folders):
         about, attempts = path.stat(), json.loads(path.read_text() or '[]')
         identified = [attempt for attempt in attempts if 'identity' in attempt]
         for attempt in identified:
-            attempt.update(identity=identity(folders / attempt['file']), folders=identity(folders / '.work'))
+            attempt.update(identity=instances.identity(folders / attempt['file']),
+                           folders=instances.identity(folders / '.work'))
         if identified:
             path.write_text(json.dumps(attempts))
             os.utime(path, ns=(about.st_atime_ns, about.st_mtime_ns))
@@ -151,6 +147,7 @@ def opened(world, release):
     """Yields the running MTA, a Drop over the recorded folders, and the facts."""
     was, kept = recording.read(release / 'drop-history.json'), world.directory / 'drop-history'
     recording.unpack(release / 'drop-history.tar.xz', world.directory)
+    instances.keep(kept / 'store', world.directory, lambda _: kept / 'folders')
     with clock.set_to(was['made-ms']):
         mta = world.mta(LONDON, site(LONDON), store=kept / 'store').start()
         drop = new_drop(mta)

@@ -13,7 +13,7 @@ from harness.backup import backup
 from harness.drop import Drop
 from harness.mta import wait_for
 from harness.site import site
-from upgrade import clock, recording
+from upgrade import clock, instances, recording
 from upgrade.drop import LONDON
 
 BOB = LONDON.user('bob')
@@ -94,6 +94,7 @@ def opened(world, release):
     """Yields the running MTA, the Drop of "ann" and of "cy" over the recorded folders, and the facts."""
     was, kept = recording.read(release / 'drop-restored.json'), world.directory / 'drop-restored'
     recording.unpack(release / 'drop-restored.tar.xz', world.directory)
+    instances.keep(kept / 'store', world.directory)
     with clock.set_to(was['made-ms']):
         mta = world.mta(LONDON, site(LONDON), store=kept / 'store').start()
         yield mta, *new_drops(mta, kept), was

@@ -14,7 +14,7 @@ from harness.p1client import P1Error
 from harness.p1server import P1Server
 from harness.site import Place, connector
 from harness.steps import hang_up
-from upgrade import clock, recording, results
+from upgrade import clock, instances, recording, results
 
 DEFERRED = 20522  # event number
 ZOE = 'zoe@example.org'
@@ -204,11 +204,16 @@ def record(world, out):
     recording.write(out / 'gateway.json', {**facts, 'made-ms': clock.now_ms()})
 
 
+def unpack(release, directory):
+    recording.unpack(release / 'gateway.tar.xz', directory)
+    instances.keep_admission(directory / 'gateway')
+
+
 @contextlib.contextmanager
 def opened(world, release, **node):
     """(a Crossing whose gateway has the recorded state, what the release said of it). Its x400d is new."""
     was = recording.read(release / 'gateway.json')
-    recording.unpack(release / 'gateway.tar.xz', world.directory)
+    unpack(release, world.directory)
     with clock.set_to(was['made-ms']), contextlib.ExitStack() as stack:
         node['state'] = str(world.directory / 'gateway')
         yield prepare(Crossing(world, stack, node, tapped=False)), was

@@ -4,7 +4,7 @@
 
     renamed    Carl sent it from Paris. A list in Rome has returned it under its own name.
     bulletin   Carl keeps sending it from Paris.
-    ended      Like the first, but x400d has ended the loop, and has raised the alert.
+    ended      Like the first, but x400d holds the last copy, and has raised the alert.
 
 The loop that is still running has one round left before x400d ends it."""
 import contextlib

@@ -74,6 +74,13 @@ def traces(mta):
             for trace in mta.ctl('trace', 'list')}
 
 
+def shift_report(mta, period):
+    """The figures, and the number of lines in each part, whose wording may change."""
+    report = Api(mta).get('/v1/shift-report', **period)
+    return {'period': period, 'figures': {figure['name']: figure['value'] for figure in report['figures']},
+            'lines': {part['name']: len(part['lines']) for part in report['parts']}}
+
+
 def stored_state(mta):
     api = Api(mta)
     return {'traffic': traffic(mta), 'sources': api.get('/v1/sources'), 'traces': traces(mta),
@@ -115,16 +122,19 @@ def administer(mta):
 
 def record(world, out):
     mta, calendar = new_mta(world, clock.now_ms())
+    began_ms = int(calendar.now() * 1000)
     exchange_mail(mta, calendar)
     erased = administer(mta)
     wait_for_alerts(mta, calendar, {'partner-silent'}, step=DAY / 3)
+    first_day = {'from': began_ms - MINUTE * 1000, 'to': int(calendar.now() * 1000)}
     mta.send(ANN, [GINA], 'distress', 'MAYDAY', '--ats', 'SS')
     for _ in range(5):
         mta.send(ANN, [UNROUTED])
     for _ in range(3):
         with contextlib.suppress(P1Error):
             connect(mta, ROME, 'wrong')
-    facts = {'alerts': wait_for_alerts(mta, calendar, RULES), 'state': stored_state(mta), 'erased': erased}
+    facts = {'alerts': wait_for_alerts(mta, calendar, RULES), 'state': stored_state(mta), 'erased': erased,
+             'shift-report': shift_report(mta, first_day)}
     mta.stop()
     recording.pack(mta.store, out / 'monitoring.tar.xz')
     recording.write(out / 'monitoring.json', {**facts, 'made-ms': int(calendar.now() * 1000)})

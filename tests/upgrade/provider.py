@@ -52,9 +52,9 @@ def exchange_files(mta, folders):
     send_to_edi(mta, 'not fetched')
 
 
-def break_a_submission(wire, folders, name='order'):
+def break_a_submission(wire, folders, name='order', text='in doubt'):
     """The provider does not get the file, but x400drop cannot know that."""
-    put(folders, 'bob', name, content('in doubt'))
+    put(folders, 'bob', name, content(text))
     wire.cuts = lambda data: b'in doubt' in data
     assert folders.run('--once')[0] == 1
     wire.cut_at(None)
@@ -63,9 +63,9 @@ def break_a_submission(wire, folders, name='order'):
 def break_three_submissions(wire, folders):
     """x400drop pauses for 3 minutes after the second, and for 6 after the third. Returns when that was."""
     with clock.set_to(clock.now_ms() - 4 * MINUTE_MS):
-        break_a_submission(wire, folders, 'first')
-        break_a_submission(wire, folders, 'second')
-    break_a_submission(wire, folders, 'third')
+        break_a_submission(wire, folders, 'first', 'first in doubt')
+        break_a_submission(wire, folders, 'second', 'second in doubt')
+    break_a_submission(wire, folders, 'third', 'third in doubt')
     return clock.now_ms()
 
 
@@ -105,7 +105,7 @@ def record(world, out):
         shutil.copytree(mta.directory / f'drop-{mailbox}/folders', kept / mailbox)
     recording.pack(kept, out / 'provider.tar.xz')
     recording.write(out / 'provider.json', {'stages': stages, 'paused-ms': paused_ms,
-                                            'made-ms': clock.now_ms()})
+                                            'distinct-interchanges': True, 'made-ms': clock.now_ms()})
 
 
 @contextlib.contextmanager

@@ -18,11 +18,11 @@ from harness.gateway import CONFIGURED
 from harness.mock_broker import NEVER_SETTLE, MockBroker
 from harness.mta import HANGS, wait_for
 from harness.swim import BROKER_HOST, DEFERRED, SECOND, SOURCE, SwimGateway, SwimSite, inward
-from upgrade import clock, recording
+from upgrade import clock, instances, recording
 from upgrade.recording import NOWHERE
 
 FORMS = ('killed', 'stopped', 'backup')
-KINDS_OF_RECORD = ('done', 'settings', 'lost-spans', 'lost-lines', 'clock', 'rejected')
+KINDS_OF_RECORD = ('done', 'settings', 'lost-spans', 'lost-lines', 'clock', 'rejected', 'admission')
 TOWER = 'IUTAMHAA'
 PARTLY_PASSED = outward('MAYDAY OUT', 'SS', ['BAAAFTAA', 'BCAAFTAA'])
 
@@ -175,6 +175,7 @@ def opened(world, release, form='stopped'):
             assert status == 0, said
         else:
             (kept / form).rename(x.gateway.state)
+        instances.keep(x.mta.store, x.directory)
         x.notices_read, x.entries_read = was['notices'], len(was['log'])
         x.tester.local_ids = (f'later.{n}' for n in itertools.count())
         x.mta.start()

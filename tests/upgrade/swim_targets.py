@@ -15,7 +15,7 @@ from harness.mock_activemq import Artemis
 from harness.mock_broker import REJECT
 from harness.mta import wait_for
 from harness.swim import BROKER_HOST, DEFERRED_TO_MTA, FIRST, QUEUES, SECOND, SOURCE
-from upgrade import clock, recording, swim
+from upgrade import clock, instances, recording, swim
 
 # default-kind is unspecified. Both of these sources are topics, but only the added one is marked as such.
 INITIAL_SOURCE, ADDED_SOURCE, ADDED_TARGET = 'met', 'notam', 'added'
@@ -88,6 +88,7 @@ def opened(world, release):
     with clock.set_to(was['made-ms']), new_site(world) as x:
         (kept / 'store').rename(x.mta.store)
         (kept / 'state').rename(x.gateway.state)
+        instances.keep(x.mta.store, x.directory)
         x.broker.topics[ADDED_SOURCE][was['subscription']] = True
         x.tester.local_ids = (f'later.{n}' for n in itertools.count())
         x.mta.start()

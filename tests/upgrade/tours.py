@@ -41,6 +41,9 @@ def people(tour):
     tour.ctl('import', sheet)
     tour.ctl('people')
     tour.ctl('people', 'ann')
+    mta.ctl('set', 'Dan Brown', 'away-deputy=bob', 'away-until=2090-01-01')
+    tour.ctl('people', 'Dan Brown')
+    mta.ctl('set', 'Dan Brown', 'away-deputy=', 'away-until=')
     for name in 'Dan Brown', 'Eva Green':
         mta.send('ann', [name])
         tour.ctl('leave', name, '--keep-mail')
@@ -58,6 +61,7 @@ def operate(tour):
     tour.ctl('mailbox resend', 'bob', 'last')
     tour.ctl('archive resend', mta.ctl('archive', 'list', '--filter', 'subject:resent')[0]['id'])
     tour.ctl('traffic')
+    tour.ctl('shift-report')
     tour.ctl('backup', '-', '--copy-alarm', '15m', '--failed', 'the standby host is full')
 
 

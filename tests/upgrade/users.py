@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a store keeps about people: the numbers and settings of P3 and P7, and the mail of those who were
-renamed or have left."""
+"""What a store keeps about people: the numbers and settings of P3 and P7, an absence, and the mail of those
+who were renamed or have left."""
 import contextlib
 
 from harness import apdu, p3client as p3, p7client as p7
@@ -72,10 +72,19 @@ def come_and_go(mta):
     return {'left': left, 'remains': mta.ctl('orphans', 'list')}
 
 
+def plan_an_absence(mta):
+    """Kim's mail goes to Lee during the absence, and to Max while her mailbox is disabled."""
+    for user in 'kim', 'lee', 'max':
+        mta.ctl('add', 'mailbox', user, '--address', mta.place.user(user))
+    mta.ctl('set', 'kim', 'deputy=max', 'deputy-when=disabled')
+    mta.ctl('set', 'kim', 'away-deputy=lee', 'away-until=2025-06-20')
+
+
 def fill(mta):
     for user in 'eva', 'fay', 'gus':
         Api(mta).call('PUT', f'/v1/objects{mta.place.mailbox(user)}',
                       {'addresses': [mta.place.user(user)], **ADMITTED})
     with terminals(mta) as at:
         facts = {**use_p7(mta, at), **use_p3(mta, at)}
+    plan_an_absence(mta)
     return {**facts, **come_and_go(mta)}

@@ -11,7 +11,7 @@ from harness.ber import bits, integer, tlv
 from harness.mta import wait_for
 from harness.tester import WANTS_REPORT
 from upgrade import recording
-from upgrade.drop import LONDON, PARIS, content, entry_at_bob, from_carl, opened, states, visible
+from upgrade.drop import LONDON, PARIS, entry_at_bob, from_carl, opened, recorded_content, states, visible
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
@@ -38,21 +38,22 @@ def test_what_waited_goes_in_its_order_and_all_else_stays(upgraded):
                                                   for name, state in was['states'])])
     wait_for(lambda: states(drop.once()) == expected, 'both files are delivered')
     assert [mta.run('mailbox', 'export', 'bob', entry['entry'], '--part', 1, binary=True)[1]
-            for entry in mta.messages('bob')[before.pop('bob'):]] == [content('waiting'), content('behind')]
+            for entry in mta.messages('bob')[before.pop('bob'):]] == \
+        [recorded_content(was, name) for name in ('waiting', 'behind')]
     assert {user: len(mta.messages(user)) for user in before} == before and len(mta.queue()) == queued
     assert settled.items() < visible(drop).items()
     assert [octets.strip() for octets, _ in drop.take('bob')] == [b'not fetched']
 
 
 def test_old_files_are_still_followed(upgraded):
-    mta, drop_of, _ = upgraded
+    mta, drop_of, was = upgraded
     drop = drop_of('edi')
     assert len(drop.take('carl')) == len(drop.take('unknown')) == 1
     mta.ctl('mailbox', 'confirm', 'bob', entry_at_bob(drop, mta, 'delivered'))
     mta.ctl('queue', 'return', '--connector', 'to paris')
     wait_for(lambda: drop.once().states('bob', 'delivered') == ['read'], 'the receipt has found its file')
     wait_for(lambda: drop.once().states('carl') == ['not-delivered'], 'the report has found its file')
-    assert (drop.folders / 'carl/failed/sent').read_bytes() == content('sent')
+    assert (drop.folders / 'carl/failed/sent').read_bytes() == recorded_content(was, 'sent')
     assert not drop.take('carl') + drop.take('unknown') + mta.entries('edi')
 
 
@@ -97,14 +98,14 @@ def test_a_file_arrives_once_wherever_the_release_was_killed(upgraded):
     mta, drop_of, was = upgraded
     assert was['stages']
     for mailbox, stage in was['stages'].items():
-        drop = drop_of(mailbox)
+        drop, content = drop_of(mailbox), recorded_content(was, mailbox)
         taken = drop.take('self')
         wait_for(lambda: drop.once().states('self') == ['delivered'], f'it goes on from {stage}')
-        assert [octets for octets, _ in taken + drop.take('self')] == [content(mailbox)], stage
+        assert [octets for octets, _ in taken + drop.take('self')] == [content], stage
         assert not mta.entries(mailbox), stage
         for folder in 'self/in', 'self/out', 'self/failed', 'unknown/in':
             assert not drop.names(folder), stage
         if 'stage-settings' in was:
             sent, received = (drop.find('--direction', direction) for direction in ('out', 'in'))
             assert len(sent) == len(received) == 1, stage
-            assert (drop.folders / sent[0]['location']).read_bytes() == content(mailbox), stage
+            assert (drop.folders / sent[0]['location']).read_bytes() == content, stage

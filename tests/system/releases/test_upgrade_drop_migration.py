@@ -13,7 +13,7 @@ import harness.drop
 from harness.drop import FAULTY, X400DROP, edifact
 from harness.mta import BUILD, wait_for
 from upgrade import drop as recorded, drop_history, provider, recording
-from upgrade.drop import content, killed, put
+from upgrade.drop import killed, put, recorded_content
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 LAST_RELEASE = recording.releases('drop.json')[-1]
@@ -107,9 +107,9 @@ def test_the_last_release_takes_over_converted_folders_and_hands_them_back(world
     if not os.environ.get('X400D_OLD'):
         pytest.skip('needs a build of the last release in X400D_OLD')
     old = pathlib.Path(os.environ['X400D_OLD']).resolve() / X400DROP.relative_to(BUILD)
-    with recorded.opened(world, LAST_RELEASE) as (mta, drop_of, _):
+    with recorded.opened(world, LAST_RELEASE) as (mta, drop_of, was):
         drop = drop_of('edi')
-        sent = {'sent': content('sent')}
+        sent = {'sent': recorded_content(was, 'sent')}
         for reference, (sender, successor) in enumerate([(X400DROP, old), (old, X400DROP)], 100):
             name = f'order{reference}'
             sent[name] = edifact(reference)

@@ -139,7 +139,7 @@ def restart_without_x400d(x, request):
     """The state is unpacked again, because the gateway has already stored the settings of the new x400d."""
     x.gateway.stop()
     x.mta.stop()
-    recording.unpack(request.node.callspec.params['upgraded'] / 'gateway.tar.xz', x.gateway.directory.parent)
+    gateway.unpack(request.node.callspec.params['upgraded'], x.gateway.directory.parent)
     x.gateway.start()
 
 

@@ -7,7 +7,7 @@ from harness import edim
 from harness.drop import Drop
 from harness.mta import wait_for
 from upgrade import clock, provider, recording
-from upgrade.drop import LONDON, content, entry_at_bob, put, visible
+from upgrade.drop import LONDON, entry_at_bob, put, recorded_content, visible
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
@@ -35,7 +35,7 @@ def test_pending_mail_passes_once_and_the_counter_continues(upgraded):
 
 
 def test_reports_receipts_and_edi_notifications_find_their_old_files(upgraded):
-    mta, drop_of, _ = upgraded
+    mta, drop_of, was = upgraded
     drop = drop_of('edi')
     mta.ctl('mailbox', 'confirm', 'bob', entry_at_bob(drop, mta, 'delivered'))
     mta.ctl('queue', 'return', '--connector', 'to paris')
@@ -44,15 +44,15 @@ def test_reports_receipts_and_edi_notifications_find_their_old_files(upgraded):
     wait_for(lambda: drop.once().states('bob', 'delivered') == ['read'], 'the receipt')
     wait_for(lambda: drop.once().states('x435') == ['read'], 'the EDI notification')
     wait_for(lambda: drop.once().states('carl') == ['not-delivered'], 'the report')
-    assert (drop.folders / 'carl/failed/sent').read_bytes() == content('sent')
+    assert (drop.folders / 'carl/failed/sent').read_bytes() == recorded_content(was, 'sent')
 
 
 def test_a_submission_in_doubt_is_not_repeated(upgraded):
-    mta, drop_of, _ = upgraded
+    mta, drop_of, was = upgraded
     drop, before = drop_of('doubt'), len(mta.messages('bob'))
     assert drop.once().states('bob') == ['waiting']
     assert run_an_hour_later(drop).states('bob') == ['uncertain']
-    assert (drop.folders / 'bob/failed/order').read_bytes() == content('in doubt')
+    assert (drop.folders / 'bob/failed/order').read_bytes() == recorded_content(was, 'in doubt')
     assert len(mta.messages('bob')) == before
 
 
@@ -101,5 +101,5 @@ def test_a_file_arrives_once_or_is_handed_back_wherever_the_release_was_killed(u
         wait_for(lambda: run_an_hour_later(drop).states('self') == [end], f'{end} after {stage}')
         arrived = [octets for octets, _ in taken + drop.take('self')]
         handed_back = [path.read_bytes() for path in drop.folders.glob('self/failed/*')]
-        assert arrived + handed_back == [content(mailbox)], stage
+        assert arrived + handed_back == [recorded_content(was, mailbox)], stage
         assert not mta.entries(mailbox) + drop.names('self/out') + drop.names('unknown/in'), stage
