@@ -34,8 +34,12 @@ def drop(mta):
 
 
 def problems(mta):
-    return {m['rule']: m['text'] for m in Api(mta).get('/v1/attention')
-            if m['rule'].startswith('folders') and m['level'] != 'solved'}
+    """Returns the texts of each rule's open alerts. A rule has one alert for each cause."""
+    texts = {}
+    for m in Api(mta).get('/v1/attention'):
+        if m['rule'].startswith('folders') and m['level'] != 'solved':
+            texts[m['rule']] = texts.get(m['rule'], '') + m['text'] + '\n'
+    return texts
 
 
 def arrive(mta, content, sender='bob', **envelope):
