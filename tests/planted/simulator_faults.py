@@ -47,7 +47,7 @@ FAULTS = {
          '        (void)put_envelope, (void)checksum;')],
     'a queued item is lost at a restart': [
         ('src/mta/spool/item.c', '    mta_item_add(mta, item, queue,\n',
-         '    if (item->id % 7 == 0) { free(item); return true; }\n'
+         '    if (item->id % 7 == 0) return item;\n'
          '    mta_item_add(mta, item, queue,\n')],
     'an octet is wrong far behind': [
         ('src/mta/send/outbound.c', '    *got = head + more;\n',
@@ -84,8 +84,8 @@ FAULTS = {
          'a->out_offset = b->mark.offset - 1;')],
     'urgent goes last': [
         ('src/mta/queue/queue.c', 'for (int rank = 0; rank <= (int)worst; rank++) {\n'
-         '        if (!list_empty(',
-         'for (int rank = (int)worst; rank >= 0; rank--) {\n        if (!list_empty(')],
+         '        struct mta_item *first;',
+         'for (int rank = (int)worst; rank >= 0; rank--) {\n        struct mta_item *first;')],
     'some reports are not made': [
         ('src/mta/report/report.c', 'if (!mts_report_due(', 'if (w->report.count > 3 || !mts_report_due(')],
     'one association too many': [
