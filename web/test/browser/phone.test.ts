@@ -62,6 +62,7 @@ test('no page of a used site is wider than a phone', async (world) => {
   await certify(london, 'LONDON');
   await ada.open('/settings');
   await ada.sees(ada.link('Protocol traces').first());
+  await ada.sees(ada.link('Archive').first()); // It appears when the site's features have loaded.
   const pages = await ada.page
     .locator('nav a[href^="/"]')
     .evaluateAll((links) => links.map((link) => (link as HTMLAnchorElement).pathname.slice(1)));
