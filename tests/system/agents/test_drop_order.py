@@ -13,7 +13,7 @@ from upgrade.clock import Calendar
 pytestmark = pytest.mark.unrecorded
 
 TRANSFER_FAILED = 20023
-MINUTE = 60
+MINUTE, DAY = 60, 86400
 
 
 class Partners:
@@ -96,6 +96,28 @@ def test_files_that_are_written_within_one_clock_tick_keep_their_order(world, na
         return same_times and (a.st_ino < b.st_ino) == inode_ascends
     wait_for(write_in_one_tick, 'two files with the same times')
     assert [octets for octets, _ in drop.once().once().take('self')] == [order(0), order(1)]
+
+
+@pytest.mark.parametrize('step', [-DAY, DAY])
+def test_files_keep_their_order_when_the_clock_is_set(world, tmp_path, step):
+    calendar, mta = Calendar(tmp_path / 'calendar'), world.single()
+    drop = Drop(mta, 'ann', {'bob': mta.place.user('bob'), 'self': mta.place.user('ann')}, settle=3600)
+    drop.prefix = calendar.prefix
+
+    def wait_for_a_whole_round():
+        for _ in range(2):
+            mta.send(mta.place.user('bob'), [mta.place.user('ann')])
+            wait_for(lambda: drop.take('bob'), 'a file from bob')
+    with drop:
+        written = drop.put('self', 'order', order(0)).stat().st_mtime
+        wait_for_a_whole_round()
+        calendar.jump(step)
+        wait_for_a_whole_round()
+        os.utime(drop.put('self', 'change', order(1)), (written + step + 1,) * 2)
+        wait_for_a_whole_round()
+        calendar.elapse(3600)
+        wait_for(lambda: sum(not name.endswith('.json') for name in drop.names('self/in')) == 2, 'both files')
+    assert [octets for octets, _ in drop.take('self')] == [order(0), order(1)]
 
 
 def test_a_partner_may_be_named_by_its_contact(world):

@@ -28,10 +28,13 @@
 /* The maximum number of files that are tracked per folder. Additional files are picked up when
  * earlier ones have been sent. */
 enum { WATCHED_MAX = 100000 };
+/* The two clocks are not read at the same instant, so their offset varies a little. */
+enum { CLOCK_STEP_MIN_MS = 100 };
 
 struct listing {
     int64_t now_ms; /* shared by all files, so that those written together settle together */
     int64_t wall_ms;
+    int64_t earlier_set_back_s; /* partner.set_back_s at the previous listing */
     struct partner *partner;
     pick_fn *take;
     struct watched_files watched; /* becomes partner.watched; see update_observation() */
@@ -196,6 +199,9 @@ static struct watched_file *new_observation(const struct listing *s, const char 
         return NULL;
     seen->since_ms = seen->arrived_ms = s->now_ms;
     seen->put_ms = earlier ? earlier->put_ms : file_changed_ms(about);
+    /* A time in the future shows that the file was written before the clock was set back. */
+    seen->set_back_s =
+        file_changed_ms(about) > clock_wall_ms() ? s->earlier_set_back_s : s->partner->set_back_s;
     seen->has_changed = earlier != NULL;
     if (earlier)
         seen->arrived_ms = earlier->arrived_ms;
@@ -273,6 +279,30 @@ static int examine_ats_file(struct drop *d, struct listing *s, struct watched_fi
     return X4_OK;
 }
 
+/* Files that are written after the clock has been set back would otherwise pass the earlier ones.
+ */
+static void note_clock_step(struct listing *s)
+{
+    struct partner *partner = s->partner;
+    const int64_t offset_ms = s->wall_ms - s->now_ms;
+    const int64_t step_back_ms = partner->clock_offset_ms - offset_ms;
+
+    s->earlier_set_back_s = partner->set_back_s;
+    if (partner->was_listed && step_back_ms >= CLOCK_STEP_MIN_MS)
+        partner->set_back_s += step_back_ms / SECOND_MS + 1;
+    partner->clock_offset_ms = offset_ms;
+}
+
+static struct candidate candidate_of(struct watched_file *seen, const struct stat *about)
+{
+    struct candidate c = {seen, about->st_mtim, about->st_ctim, about->st_ino};
+
+    if (c.modified.tv_sec <= INT64_MAX - seen->set_back_s) /* An application can set any time. */
+        c.modified.tv_sec += seen->set_back_s;
+    c.changed.tv_sec += seen->set_back_s;
+    return c;
+}
+
 /* A listing can miss a file that is created meanwhile, and yet show a later file. That later file
  * settles a round sooner, and must wait. A file that keeps changing delays no other. */
 static bool follows_unsettled_file(const struct listing *s, const struct candidate *c)
@@ -322,9 +352,11 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
     if (hold_reason)
         return X4_OK;
     if (!has_settled(d, s, seen, "settle")) {
+        const struct timespec changed = candidate_of(seen, &about).changed;
+
         if (!seen->has_changed &&
-            (!s->unsettled.tv_sec || compare_times(about.st_ctim, s->unsettled) < 0))
-            s->unsettled = about.st_ctim;
+            (!s->unsettled.tv_sec || compare_times(changed, s->unsettled) < 0))
+            s->unsettled = changed;
         return X4_OK;
     }
     if (!S_ISREG(about.st_mode)) {
@@ -333,7 +365,7 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
     } else if (about.st_nlink > 1) {
         note_problem(s, name, "the file has more than one hard link");
     } else {
-        const struct candidate candidate = {seen, about.st_mtim, about.st_ctim, about.st_ino};
+        const struct candidate candidate = candidate_of(seen, &about);
 
         buf_append(&s->candidates, &candidate, sizeof(candidate));
     }
@@ -534,6 +566,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     int64_t until_ms;
     int error;
 
+    note_clock_step(&s);
     partner->held_count = 0;
     buf_init(&s.candidates, WATCHED_MAX * sizeof(*candidates));
     error = folder_each(d, path_of("%s/out", partner->name), examine_file, &s);
