@@ -388,7 +388,10 @@ static bool may_have_other_copy(const struct mts_recipient_outcome *r,
 
 static void conclude(struct mts_recipient_outcome *r, const struct indirect_evidence *evidence)
 {
-    const bool has_reached_deputy = evidence->was_forwarded && !evidence->is_list;
+    /* An address that is named twice can accept one copy, and redirect the other. */
+    const bool has_own_copy = r->result == MTS_RESULT_DELIVERED && !evidence->may_have_members;
+    const bool has_reached_mailbox =
+        (evidence->was_forwarded || has_own_copy) && !evidence->is_list;
 
     if (evidence->report) {
         const enum mts_result indirect =
@@ -403,7 +406,7 @@ static void conclude(struct mts_recipient_outcome *r, const struct indirect_evid
         }
     }
     r->has_failed_member =
-        evidence->has_failure && !has_reached_deputy && !mts_result_is_failure(r->result);
+        evidence->has_failure && !has_reached_mailbox && !mts_result_is_failure(r->result);
     r->is_resend_safe =
         r->result == MTS_RESULT_FAILED && !r->is_indirect && !may_have_other_copy(r, evidence);
 }
