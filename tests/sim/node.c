@@ -184,6 +184,12 @@ int sim_node_start(struct sim_node *n)
 
 void sim_node_stop(struct sim_node *n)
 {
+    struct sim_place *p = &n->world->place[n->index];
+
+    if (p->turn == SIM_TURN_COMPLETE) { /* Closing the store completes the work of its last turn. */
+        p->completed_at = sim_now(n->world);
+        p->completed_since = p->worked_at;
+    }
     take_apart(n);
 }
 
