@@ -372,6 +372,8 @@ class ActiveActive(Site):
         self.database = 'new-db'
         certificate = self.add_database()
         spare = super().add_bare_host()
+        for address in '192.0.2.12', '192.0.2.13':  # The other nodes served these.
+            self.network.take_address('spare', address)
         spare.shell('install -D -g x400d -m 640 /dev/stdin /etc/x400d/db-ca.pem', certificate)
         return spare
 

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from harness.api import Api
 from harness.mta import wait_for
 
 from . import guide, services
@@ -47,7 +48,10 @@ def restore(site, archive):
     print(said)
     assert not active_units(spare)
     spare.shell(re.search('run: (systemctl enable --now .*)', said)[1])
-    spare.shell(f'systemctl enable --now postfix\n{services.JOIN_POSTFIX}')
+    *join_postfix, ping = services.JOIN_POSTFIX.splitlines()
+    spare.shell('\n'.join(['systemctl enable --now postfix', *join_postfix]))
+    # In a cluster, the gateway first waits for a report from its lost copy; see docs/reference/copies.md.
+    spare.wait_until(f'{ping} >/dev/null && echo connected')
     return spare
 
 
@@ -96,6 +100,9 @@ def test_the_site_is_lost_and_restored(site_class, tmp_path, same_day):
         traffic.check()
         for node in lost_nodes[1:] if isinstance(site, ActiveActive) else ():
             spare.shell(f'x400ctl node forget {node.name}')
+        for alert in site.alerts():
+            if alert['rule'] == 'crashed':  # The database still lists the lost node as running.
+                Api(spare).post('/v1/attention', {'id': alert['id'], 'acknowledge': True})
         spare.shell('x400ctl events ack --filter acked:no; systemctl start x400-backup x400-sync')
         site.wait_healthy()
 
