@@ -19,5 +19,5 @@ void heap_keep(void)
 
 void heap_trim(void)
 {
-    malloc_trim(0);
+    (void)malloc_trim(0);
 }
