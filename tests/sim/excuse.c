@@ -97,7 +97,7 @@ static const struct {
                           "the two letters entered a cluster at different nodes, and the sending "
                           "node had not yet read all items of the queue"},
     [SIM_X_CLOCK_SET_BACK] = {"clock-set-back",
-                              "the later letter arrived first by the clock of the MTA"},
+                              "the later letter arrived first by the clocks of a cluster"},
     [SIM_X_DELIVERY_UNREPORTED] = {"delivery-unreported",
                                    "one copy was given up or deleted, another reached the "
                                    "recipient, and no report of that delivery had arrived"},

@@ -123,7 +123,8 @@ static bool excuse_overtaking(struct sim_world *w, unsigned serial, int peer,
         return sim_excuse(w, SIM_X_TWO_ROUTES, serial);
     if (first->arrived->process != second->arrived->process && passing->misses_items)
         return sim_excuse(w, SIM_X_OTHER_NODE, serial);
-    if (second->arrived->wall_ms < first->arrived->wall_ms)
+    if (second->arrived->wall_ms < first->arrived->wall_ms &&
+        sim_site_members(w->plan, passing->node) > 1)
         return sim_excuse(w, SIM_X_CLOCK_SET_BACK, serial);
     return sim_excuse_disk_between(w, passing->node, first->arrived->at, passing->at);
 }

@@ -30,10 +30,17 @@ static void put_in(struct mta_heap *heap, size_t slot, struct mta_item *item)
     item->heap_slot[heap->use] = (uint32_t)slot;
 }
 
-static bool is_older(const struct mta_item *a, const struct mta_item *b)
+/* The heap of unsorted items yields the greatest age, which a time in the future would hide. */
+static int64_t time_of(const struct mta_heap *heap, const struct mta_item *item)
 {
-    if (a->arrival_ms != b->arrival_ms)
-        return a->arrival_ms < b->arrival_ms;
+    return heap->use == MTA_HEAP_SEQUENCE ? item->order_ms : item->arrival_ms;
+}
+
+static bool is_older(const struct mta_heap *heap, const struct mta_item *a,
+                     const struct mta_item *b)
+{
+    if (time_of(heap, a) != time_of(heap, b))
+        return time_of(heap, a) < time_of(heap, b);
     return a->object_id != b->object_id ? a->object_id < b->object_id : a->id < b->id;
 }
 
@@ -42,12 +49,12 @@ static void settle(struct mta_heap *heap, size_t slot, struct mta_item *item)
 {
     const size_t last = mta_heap_count(heap);
 
-    for (; slot > 1 && is_older(item, item_in(heap, slot / 2)); slot /= 2)
+    for (; slot > 1 && is_older(heap, item, item_in(heap, slot / 2)); slot /= 2)
         put_in(heap, slot, item_in(heap, slot / 2));
     for (size_t child; (child = 2 * slot) <= last; slot = child) {
-        if (child < last && is_older(item_in(heap, child + 1), item_in(heap, child)))
+        if (child < last && is_older(heap, item_in(heap, child + 1), item_in(heap, child)))
             child++;
-        if (!is_older(item_in(heap, child), item))
+        if (!is_older(heap, item_in(heap, child), item))
             break;
         put_in(heap, slot, item_in(heap, child));
     }

@@ -117,7 +117,7 @@ static bool goes_before(const struct mta_item *a, const struct mta_item *b)
 
 static bool is_older(const struct mta_item *a, const struct mta_item *b)
 {
-    return a->arrival_ms != b->arrival_ms ? a->arrival_ms < b->arrival_ms : a->id < b->id;
+    return a->order_ms != b->order_ms ? a->order_ms < b->order_ms : a->id < b->id;
 }
 
 /* A distress message that keeps failing may itself be at fault, and must not block later ones. They

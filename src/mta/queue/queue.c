@@ -139,6 +139,10 @@ void mta_queue_put(struct mta_queue *q, struct mta_item *item, enum mta_place wh
     item->queue = q;
     item->lane = MTA_LANE_UNSORTED;
     item->open_base = q->open_failures;
+    if (item->order_ms < item->arrival_ms) /* It is stored only if it is later. */
+        item->order_ms = item->arrival_ms;
+    if (item->order_ms > q->all->last_order_ms)
+        q->all->last_order_ms = item->order_ms;
     q->count++;
     q->octets += item->content_len;
     place_in_sequence(q, item, where);

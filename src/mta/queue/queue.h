@@ -55,7 +55,8 @@ struct mta_item {
     int64_t id;
     int64_t object_id;
     int64_t arrival_ms;
-    int64_t turn_ms; /* sorts its list: next_ms; if ready the arrival, or later after a refusal */
+    int64_t order_ms; /* the arrival, or later if the clock was set back before it */
+    int64_t turn_ms;  /* sorts its list: next_ms; if ready order_ms, or later after a refusal */
     int64_t next_ms;
     int64_t expires_ms;
     uint64_t content_len;
@@ -361,6 +362,7 @@ struct mta_queues {
     size_t count;
     struct mta_table items;
     struct mta_ages ages;
+    int64_t last_order_ms;                            /* the highest of any item since the start */
     struct list sequences[MTA_SEQUENCE_BUCKETS];      /* a hash table, see sequence.c */
     struct mta_object_flows *flows[MTA_FLOW_BUCKETS]; /* a hash table, see flows.c */
 };

@@ -98,14 +98,14 @@ static int64_t turn_of_ready(struct list *head, const struct buf *marks,
     struct list *last;
 
     if (item->is_distress)
-        return item->arrival_ms - DISTRESS_LEAD_MS;
+        return item->order_ms - DISTRESS_LEAD_MS;
     if (item->is_behind)
-        return item->arrival_ms + BEHIND_LAG_MS;
+        return item->order_ms + BEHIND_LAG_MS;
     if (item->turn_ms == MTA_TURN_OF_ARRIVAL || !has_failed_before(item) || item->queue->lanes)
-        return item->arrival_ms;
+        return item->order_ms;
     last = find_place(head, marks, &first_behind);
-    if (last == head || item_at(last)->turn_ms < item->arrival_ms)
-        return item->arrival_ms;
+    if (last == head || item_at(last)->turn_ms < item->order_ms)
+        return item->order_ms;
     return item_at(last)->turn_ms + 1;
 }
 

@@ -244,7 +244,7 @@ void mta_diversion_seek_route(struct mta *mta, const struct mta_item *item)
 /* The place of an item in its sequence does not depend on its place in the ready list. */
 static int64_t turn_of(const struct mta_item *item)
 {
-    return item->sequence ? item->arrival_ms : item->turn_ms;
+    return item->sequence ? item->order_ms : item->turn_ms;
 }
 
 static bool goes_before(const struct mta_item *a, const struct mta_item *b)

@@ -132,6 +132,7 @@ struct mta_item *mta_enqueue_item(struct mta_work *w, struct mta_queue *queue,
     item->queue = queue;
     item->had_open_route = !queue->open_retry && mta_queue_activation(queue) == MTA_ACTIVE;
     item->arrival_ms = w->arrival_ms;
+    item->order_ms = w->next_history.order_ms;
     item->content_len = w->content_len;
     item->kind = (uint8_t)w->kind;
     item->is_distress = w->next_history.is_distress || w->next_history.answers_distress;
@@ -226,6 +227,16 @@ static uint32_t folder_of(struct mta_work *w, uint32_t recipient)
     return folder;
 }
 
+/* Returns the value for mta_history.order_ms. After the clock has been set back, new mail would
+ * otherwise pass the queued mail. A cluster sorts by timestamps alone, because each node sees only
+ * its own queues, and the cluster time does not follow a large step of one host's clock. */
+static int64_t order_of_new_mail(const struct mta_work *w)
+{
+    const int64_t last_ms = w->mta->queues->last_order_ms;
+
+    return last_ms > w->arrival_ms && !w->mta->cluster ? last_ms + 1 : 0;
+}
+
 static void enqueue_part(struct mta_work *w, const struct mta_group *g, size_t first, size_t count)
 {
     struct mta_recipients recipients = {
@@ -236,11 +247,14 @@ static void enqueue_part(struct mta_work *w, const struct mta_group *g, size_t f
     struct mta_item *item;
 
     recipients.history.folder = recipients.count ? folder_of(w, recipients.index[0]) : 0;
+    if (!w->replaced)
+        recipients.history.order_ms = order_of_new_mail(w);
     item = mta_enqueue_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
     if (!item)
         return;
     item->unoffered = recipients.history.form == MTA_FORM_UNOFFERED;
     item->folder = (uint32_t)recipients.history.folder;
+    item->order_ms = recipients.history.order_ms;
 }
 
 /* P1 can only defer a transfer as a whole, so each lane needs an item of its own. But a copy that

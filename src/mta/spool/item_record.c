@@ -75,6 +75,7 @@ static SEQUENCE(
     MEMBER("mail-rules", mail_rules, &rule_history_type, BER_CONTEXT(42), BER_OPTIONAL),
     MEMBER("was-in-doubt", was_in_doubt, &ber_type_boolean, BER_CONTEXT(50), BER_DEFAULT),
     MEMBER("folder", folder, &ber_type_integer, BER_CONTEXT(55), BER_DEFAULT),
+    MEMBER("order", order_ms, &ber_type_integer, BER_CONTEXT(56), BER_DEFAULT),
     /* The seal must come last, because it is the checksum of all that precedes it. */
     MEMBER("seal", seal, &ber_type_octet_string, BER_CONTEXT(SEAL), BER_OPTIONAL));
 #undef OF
@@ -233,6 +234,7 @@ int64_t mta_recipients_restore(struct slice octets, struct mta_item *item)
         item->is_distress = r.history.is_distress || r.history.answers_distress;
         item->form = (uint8_t)r.history.form;
         item->folder = (uint32_t)r.history.folder;
+        item->order_ms = r.history.order_ms;
         if (slice_present(r.history.seal)) /* a sealed row says itself whether it was offered */
             item->too_long_at_start = false;
         item->ranked = r.history.rank.present && (uint64_t)r.history.rank.value < MTA_RANKS;

@@ -57,6 +57,7 @@ struct mta_history {
     bool answers_distress;  /* a distress receipt: handled like distress, but raises no alert */
     bool is_courtesy_copy;  /* a forwarded copy of a message that the mailbox has also kept */
     int64_t folder;         /* see struct mta_item */
+    int64_t order_ms;       /* see struct mta_item; 0: the time of arrival */
     int64_t borrowed;       /* spoofed senders; see struct mta_senders */
     struct ber_optint rank; /* enum mta_rank, if set by an operator */
     int64_t entered_ms;     /* when the item was moved to this queue; 0 if never moved */

@@ -16,6 +16,9 @@ MESH_OF_1984 = [f'0 link a={a} b={b} mode=2 back=2' for a in range(1, 5) for b i
 # With delay=20, a letter sent at 1000 has arrived at 1070, and its confirmation has not.
 IN_DOUBT = '1070 break a=1 b=2'
 TO_1984 = '1070 change node=1 peer=2 what=1 value=2'
+# A cluster follows the clock of one host only if the step is small.
+CLOCK_SET_BACK = ['0 world nodes=2', ORDERED, '1 refuse node=2 on=1', '10000 send node=1 size=9 to=200',
+                  '10500 clock node=1 ahead=-4000', '11000 send node=1 size=9 to=200', '14000 refuse node=2']
 
 # A kept plan, or the lines of one.
 EARNED_BY = {
@@ -67,9 +70,7 @@ EARNED_BY = {
                    '0 link a=2 b=3', '1000 send node=1 size=9 to=200', '1070 sever a=1 b=2 on=1', IN_DOUBT,
                    '2000 send node=1 size=9 to=200', END],
     'other-node': 'order-of-letters-at-two-nodes',
-    'clock-set-back': ['0 world nodes=2', ORDERED, '1 refuse node=2 on=1', '1000 send node=1 size=9 to=200',
-                       '1500 clock node=1 ahead=-60000', '2000 send node=1 size=9 to=200',
-                       '4000 refuse node=2'],
+    'clock-set-back': [*CLOCK_SET_BACK[:2], '0 cluster node=1 members=2', *CLOCK_SET_BACK[2:]],
     'delivery-unreported': 'mode-changed-and-never-asked',
     'list-like-an-alias': ['0 world nodes=1', ROBOT + ' mode=2', '2 send node=1 size=9 report=1 to=5118'],
     'renumbered': ['0 world nodes=1', ROBOT, '0 reporter robot=1 renumbers=1',
@@ -123,6 +124,12 @@ def test_an_excuse_can_be_earned(excuse, tmp_path):
     done = replay(EARNED_BY[excuse], tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
     assert excuse in excuses_in(done.stdout)
+
+
+def test_a_single_host_keeps_the_order_when_its_clock_is_set_back(tmp_path):
+    done = replay(CLOCK_SET_BACK, tmp_path)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert not excuses_in(done.stdout)
 
 
 def test_mail_makes_no_detour_through_an_mta_that_its_trace_shows(tmp_path):

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Splitting a queued item whose recipients have come to belong to two targets of a SWIM gateway. */
+#include "base/units.h"
 #include "fixture.h"
 #include "mta/core/state.h"
 #include "mta/queue/lanes.h"
@@ -91,6 +92,17 @@ static void a_split_keeps_the_order(void **state)
     assert_all_sent_in_order(*state);
 }
 
+static void a_clock_that_is_set_back_keeps_the_order(void **state)
+{
+    queue_and_add_target(*state);
+    bench_jump_clock(*state, -HOUR_MS);
+    bench_submit(*state, &(struct letter){.recipients = {AT_SECOND}}, SLICE_LIT("new plan"));
+    assert_sent(*state, "first", PLAN);
+    assert_sent(*state, "second", PLAN);
+    assert_sent(*state, "second", CANCELLATION);
+    assert_sent(*state, "second", SLICE_LIT("new plan"));
+}
+
 static void a_failed_split_is_retried(void **state)
 {
     queue_and_add_target(*state);
@@ -133,9 +145,8 @@ static void urgent_mail_passes_a_failed_split(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        T(a_split_keeps_the_order),
-        T(a_failed_split_is_retried),
-        T(a_restart_after_a_failed_split_keeps_the_order),
+        T(a_split_keeps_the_order),           T(a_clock_that_is_set_back_keeps_the_order),
+        T(a_failed_split_is_retried),         T(a_restart_after_a_failed_split_keeps_the_order),
         T(urgent_mail_passes_a_failed_split),
     };
 

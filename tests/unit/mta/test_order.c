@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The order in which items are sent, and what operators' orders do to it. */
+#include "base/units.h"
 #include "cached.h"
 #include "fixture.h"
 #include "mta/core/state.h"
@@ -158,6 +159,49 @@ static void a_rank_follows_a_reroute_before_its_commit(void **state)
     assert_int_equal(first_of(b, TO_PARIS)->rank, MTA_RANK_URGENT);
 }
 
+/* The second and third arrive after the step, and the fourth after a restart. */
+static void keep_order_survives_a_clock_that_is_set_back(void **state)
+{
+    static const char contents[] = "1234";
+    struct bench *b = *state;
+    int64_t after_step_ms;
+
+    bench_change(b, TO_BERLIN, "{\"keep-order\": true}");
+    after_step_ms = bench_now(b) - HOUR_MS;
+    for (size_t length = 1; length <= 4; length++) {
+        if (length == 2)
+            bench_jump_clock(b, -HOUR_MS);
+        if (length == 4)
+            bench_restart(b);
+        bench_submit(b, &(struct letter){.recipients = {EVA}}, slice_make(contents, length));
+        bench_skip(b, 1);
+    }
+    assert_in_range(mta_queue_oldest(mta_find_queue(b->mta, TO_BERLIN)), after_step_ms,
+                    bench_now(b));
+    for (size_t length = 1; length <= 4; length++) {
+        assert_int_equal(first_of(b, TO_BERLIN)->content_len, length);
+        bench_send(b, TO_BERLIN);
+    }
+}
+
+static void a_reroute_keeps_the_order_after_the_clock_was_set_back(void **state)
+{
+    struct bench *b = *state;
+    int64_t id = 0;
+
+    fill(b, &id, 1);
+    assert_int_equal(mta_reroute(b->mta, cached(b->mta, id), TO_PARIS, nobody), 0);
+    bench_settle(b);
+    bench_jump_clock(b, -HOUR_MS);
+    bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("2"));
+    id = first_of(b, TO_BERLIN)->id;
+    assert_int_equal(mta_reroute(b->mta, cached(b->mta, id), TO_PARIS, nobody), 0);
+    bench_settle(b);
+    assert_int_equal(mta_queue_after(first_of(b, TO_PARIS))->content_len, 1);
+    bench_restart(b);
+    assert_int_equal(mta_queue_after(first_of(b, TO_PARIS))->content_len, 1);
+}
+
 /* A clock that is set back makes ids and arrivals disagree. Some items have been refused. */
 static void a_start_orders_ready_items_by_arrival(void **state)
 {
@@ -214,6 +258,8 @@ int main(void)
         T(orders_before_a_commit_all_last),
         T(a_rank_follows_a_reroute_before_its_commit),
         T(the_oldest_item_is_known_wherever_it_is),
+        T(keep_order_survives_a_clock_that_is_set_back),
+        T(a_reroute_keeps_the_order_after_the_clock_was_set_back),
         T(a_start_orders_ready_items_by_arrival),
         T(a_start_orders_waiting_items_by_their_time),
     };
