@@ -42,6 +42,18 @@ def test_a_backlog_arrives_in_order(world):
     assert x.received(count) == [order(n) for n in range(count)]
 
 
+def test_a_backlog_keeps_its_order_when_the_clock_of_x400d_is_set_back(world, tmp_path):
+    calendar = Calendar(tmp_path / 'calendar')
+    x = Partners(world, calendar.prefix)
+    x.london.ctl('connector', 'pause', 'to paris')
+    for n in range(3):
+        x.sender.put('paris', f'{n}.edi', order(n))
+        x.sender.once()
+        calendar.jump(-MINUTE)
+    x.london.restart().ctl('connector', 'resume', 'to paris')
+    assert x.received(3) == [order(n) for n in range(3)]
+
+
 def test_the_alert_names_the_file_that_blocks_the_others(world, tmp_path):
     calendar = Calendar(tmp_path / 'calendar')
     x = Partners(world, calendar.prefix)
@@ -98,8 +110,8 @@ def test_files_that_are_written_within_one_clock_tick_keep_their_order(world, na
     assert [octets for octets, _ in drop.once().once().take('self')] == [order(0), order(1)]
 
 
-@pytest.mark.parametrize('step', [-DAY, DAY])
-def test_files_keep_their_order_when_the_clock_is_set(world, tmp_path, step):
+@pytest.mark.parametrize('step, is_running', [(-DAY, True), (DAY, True), (-DAY, False)])
+def test_files_keep_their_order_when_the_clock_is_set(world, tmp_path, step, is_running):
     calendar, mta = Calendar(tmp_path / 'calendar'), world.single()
     drop = Drop(mta, 'ann', {'bob': mta.place.user('bob'), 'self': mta.place.user('ann')}, settle=3600)
     drop.prefix = calendar.prefix
@@ -108,10 +120,11 @@ def test_files_keep_their_order_when_the_clock_is_set(world, tmp_path, step):
         for _ in range(2):
             mta.send(mta.place.user('bob'), [mta.place.user('ann')])
             wait_for(lambda: drop.take('bob'), 'a file from bob')
+    written = drop.put('self', 'order', order(0)).stat().st_mtime
+    calendar.jump(0 if is_running else step)
     with drop:
-        written = drop.put('self', 'order', order(0)).stat().st_mtime
         wait_for_a_whole_round()
-        calendar.jump(step)
+        calendar.jump(step if is_running else 0)
         wait_for_a_whole_round()
         os.utime(drop.put('self', 'change', order(1)), (written + step + 1,) * 2)
         wait_for_a_whole_round()

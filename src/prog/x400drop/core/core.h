@@ -24,6 +24,7 @@
 #include "log/event.h"
 #include "oraddr/oraddr.h"
 #include "os/clock/clock.h"
+#include "prog/x400drop/core/clock_steps.h"
 #include "prog/x400drop/core/context.h"
 #include "prog/x400drop/core/watched_files.h"
 
@@ -47,8 +48,7 @@ struct partner {
 
     struct watched_files watched; /* the state of each file in "out"; see pick.c */
     bool was_listed;              /* "out" has been read since x400drop started. */
-    int64_t clock_offset_ms;      /* the wall clock minus clock_ms(), at that last reading */
-    int64_t set_back_s;           /* how far the clock has been set back since the first one */
+    struct clock_steps clock_steps;
     /* The number of files in "out" that are held because of their name, marker or content. */
     size_t held_count;
     int64_t retry_ms, pause_ms; /* when to send again after a failure, and the current back-off */

@@ -12,7 +12,7 @@ struct watched_file {
     int64_t arrived_ms; /* the clock_ms() value when the first version appeared */
     int64_t put_ms;     /* the change time of the first version */
     int64_t since_ms;   /* the clock_ms() value when this version was first seen */
-    int64_t set_back_s; /* partner.set_back_s when this version was written */
+    int64_t set_back_s; /* see clock_steps_before_file() */
     bool has_changed;   /* An earlier version was seen. */
     bool is_taken;      /* The file has left the folder, so another one with its name is new. */
 

@@ -28,13 +28,10 @@
 /* The maximum number of files that are tracked per folder. Additional files are picked up when
  * earlier ones have been sent. */
 enum { WATCHED_MAX = 100000 };
-/* The two clocks are not read at the same instant, so their offset varies a little. */
-enum { CLOCK_STEP_MIN_MS = 100 };
 
 struct listing {
     int64_t now_ms; /* shared by all files, so that those written together settle together */
     int64_t wall_ms;
-    int64_t earlier_set_back_s; /* partner.set_back_s at the previous listing */
     struct partner *partner;
     pick_fn *take;
     struct watched_files watched; /* becomes partner.watched; see update_observation() */
@@ -199,9 +196,7 @@ static struct watched_file *new_observation(const struct listing *s, const char 
         return NULL;
     seen->since_ms = seen->arrived_ms = s->now_ms;
     seen->put_ms = earlier ? earlier->put_ms : file_changed_ms(about);
-    /* A time in the future shows that the file was written before the clock was set back. */
-    seen->set_back_s =
-        file_changed_ms(about) > clock_wall_ms() ? s->earlier_set_back_s : s->partner->set_back_s;
+    seen->set_back_s = clock_steps_before_file(&s->partner->clock_steps, about);
     seen->has_changed = earlier != NULL;
     if (earlier)
         seen->arrived_ms = earlier->arrived_ms;
@@ -279,20 +274,6 @@ static int examine_ats_file(struct drop *d, struct listing *s, struct watched_fi
     return X4_OK;
 }
 
-/* Files that are written after the clock has been set back would otherwise pass the earlier ones.
- */
-static void note_clock_step(struct listing *s)
-{
-    struct partner *partner = s->partner;
-    const int64_t offset_ms = s->wall_ms - s->now_ms;
-    const int64_t step_back_ms = partner->clock_offset_ms - offset_ms;
-
-    s->earlier_set_back_s = partner->set_back_s;
-    if (partner->was_listed && step_back_ms >= CLOCK_STEP_MIN_MS)
-        partner->set_back_s += step_back_ms / SECOND_MS + 1;
-    partner->clock_offset_ms = offset_ms;
-}
-
 static struct candidate candidate_of(struct watched_file *seen, const struct stat *about)
 {
     struct candidate c = {seen, about->st_mtim, about->st_ctim, about->st_ino};
@@ -334,6 +315,8 @@ static int examine_file(struct drop *d, int folder, const char *name, void *list
         return drop_fail(d, X4_ENOMEM, "out of memory");
     if (!s->partner->was_listed)
         count_time_before_start(d, s, folder, seen);
+    if (!s->partner->was_listed && is_on_local_disk(folder))
+        clock_steps_note_old_file(&s->partner->clock_steps, &about);
     if (hold_reason && is_old(d, s, seen))
         note_in(&s->skipped, s, name, hold_reason);
     if (hold_reason) {
@@ -566,7 +549,7 @@ int pick_files(struct drop *d, struct partner *partner, pick_fn *take)
     int64_t until_ms;
     int error;
 
-    note_clock_step(&s);
+    clock_steps_begin_listing(&partner->clock_steps, !partner->was_listed);
     partner->held_count = 0;
     buf_init(&s.candidates, WATCHED_MAX * sizeof(*candidates));
     error = folder_each(d, path_of("%s/out", partner->name), examine_file, &s);
