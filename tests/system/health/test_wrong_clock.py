@@ -5,6 +5,7 @@ import pytest
 
 from harness import journal
 from harness.aftn import Message
+from harness.amhs import outward
 from harness.api import Api
 from harness.drop import Drop, RemoteDrop
 from harness.mta import Daemon, wait_for
@@ -12,7 +13,7 @@ from harness.site import Place, site
 from upgrade.clock import Calendar
 
 MINUTE, HOUR, DAY, YEAR = 60, 3600, 86400, 365 * 86400
-JUMPED, RESUMED = 20640, 20641
+MTA_AWAY, JUMPED, RESUMED = 20549, 20640, 20641
 
 
 @pytest.fixture(name='calendar')
@@ -151,6 +152,29 @@ def test_an_aftn_journal_entry_from_a_clock_that_was_behind_is_kept(circuit):
     assert wait_for(lambda: x.journal('020202 BAAAFTAA'), 'the entry is still listed')
     x.calendar.elapse(2 * DAY)
     wait_for(lambda: not journal.rows(x.gateway, "journal WHERE origin LIKE '020202%'"), 'it is deleted')
+
+
+def test_a_clock_that_is_set_back_does_not_delay_the_alarm_for_distress(circuit):
+    x = circuit()
+    x.tester.file(outward('MAYDAY', 'SS'))
+    x.centre.take()
+    x.nothing_more()
+    x.calendar.jump(-HOUR)
+    wait_for(lambda: any(case['kind'] == 'unacknowledged' for case in x.cases()), 'the alarm')
+
+
+def test_a_clock_that_is_set_back_does_not_delay_the_alarm_for_the_mta(circuit):
+    x = circuit(node={'request-diversion': True})
+    x.mta.stop()
+    x.centre.send(Message('TEST'))
+    wait_for(lambda: journal.rows(x.gateway, "journal WHERE origin LIKE '181030%'"), 'the gateway has it')
+    x.calendar.jump(-HOUR)
+    assert x.centre.texts()[0].startswith('SVC QSP RQ')
+    x.calendar.jump(HOUR)
+    x.mta.start()
+    assert x.tester.messages() == [Message('TEST')]
+    assert x.centre.texts()[0].startswith('SVC QSP CNL')
+    assert len(x.gateway.events(MTA_AWAY)) == 1
 
 
 @pytest.fixture(name='drop')

@@ -161,6 +161,7 @@ struct channel {
     /* uniquely identifies the file that the receiving thread is reading */
     int64_t file_mark;
     int64_t file_name_base;   /* added to a serial for the name of its file; see restored.c */
+    int64_t overdue_entry_ms; /* the time of the entry that has raised the alarm about the MTA */
     struct attempts attempts; /* only used by the thread that holds the turn to send */
     /* An entry that a test message has overtaken, so the centre may report it as missing. */
     _Atomic int64_t overtaken;

@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 enum {
     NUMBERS = 10000,
@@ -457,14 +458,26 @@ int channel_react(struct reception *r, struct slice frame, bool is_file, struct 
 
 /* ---- a moment -------------------------------------------------------------------------------- */
 
+/* A time far in the future also counts, or a clock that is set back would delay the alarm. An entry
+ * then stays overdue while the clock catches up with it. */
+static bool is_mta_overdue(struct reception *r, int64_t limit_ms)
+{
+    struct channel *c = r->channel;
+    struct queue_entry queued;
+
+    if (journal_peek(c->journal, JOURNAL_MTA, &r->arena, &queued))
+        return false;
+    if (llabs(clock_wall_ms() - queued.time_ms) >= limit_ms)
+        c->overdue_entry_ms = queued.time_ms;
+    return queued.time_ms == c->overdue_entry_ms;
+}
+
 /* A4.4.1.5.2.3, and Doc 9880 4.2.1.13. */
 static int watch_mta(struct reception *r)
 {
     const struct gateway *g = r->channel->gateway;
     const int64_t limit_s = conf_int(&g->node, "mta-alarm");
-    struct queue_entry queued;
-    const bool is_away = !journal_peek(r->channel->journal, JOURNAL_MTA, &r->arena, &queued) &&
-                         clock_wall_ms() - queued.time_ms >= limit_s * SECOND_MS;
+    const bool is_away = is_mta_overdue(r, limit_s * SECOND_MS);
     int error = X4_OK;
 
     if (is_away == r->head->is_mta_away)

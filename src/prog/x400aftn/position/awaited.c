@@ -4,7 +4,7 @@
  * attributed to another message with the same origin. */
 #include "prog/x400aftn/position/awaited.h"
 
-#include "base/clock_guard.h"
+#include "base/units.h"
 #include "prog/x400aftn/passage/conversion.h"
 
 /* Records which acknowledgements from other gateways have already been counted here. */
@@ -141,7 +141,7 @@ int awaited_find_due(const struct gateway *g, struct arena *arena, struct awaite
     return state_row(g->state,
                      SQL("SELECT rowid, origin, direction, serial, awaited FROM distress"
                          " WHERE due_ms <= ?1 OR due_ms > ?1 + ?2",
-                         SQL_NOW, SQL_INT(CLOCK_LARGE_JUMP_MS)),
+                         SQL_NOW, SQL_INT(2 * ACKNOWLEDGE_MINUTES * MINUTE_MS)),
                      arena,
                      SQL_INTO(SQL_VAR(out->row), SQL_VAR(out->origin), SQL_VAR(out->went),
                               SQL_VAR(out->serial), SQL_VAR(out->missing)));
