@@ -113,7 +113,7 @@ def test_a_backup_of_another_site_needs_force(world, tmp_path, name):
     assert backup(mta, 'restore-mailbox', '--force', file, 'ann') == '1 entry restored\n'
 
 
-def test_a_site_knows_its_backup_after_a_move_and_with_a_new_name_and_domain(world, tmp_path):
+def test_a_site_knows_its_backup_after_a_move_but_not_with_a_new_domain(world, tmp_path):
     london, file = Place('london'), tmp_path / 'old.tar'
     save_one_message(world, london, file).stop()
     moved = world.mta(london, site(london), 'new-host')
@@ -121,9 +121,12 @@ def test_a_site_knows_its_backup_after_a_move_and_with_a_new_name_and_domain(wor
     empty(moved.start(), 'ann')
     api = Api(moved)
     assert api.ask('PATCH', f'/v1/objects{london.server}', {'mta-name': 'thames'}).status == 200
+    assert backup(moved, 'restore-mailbox', file, 'ann') == '1 entry restored\n'
+    empty(moved, 'ann')
     domain = {'country': 'GB', 'admd': 'NEW', 'prmd': 'THAMES'}
     assert api.ask('PATCH', f'/v1/objects{london.base}', {'gdi': domain}).status == 200
-    assert backup(moved, 'restore-mailbox', file, 'ann') == '1 entry restored\n'
+    assert 'changed the domain' in backup(moved, 'restore-mailbox', file, 'ann', status=1)
+    assert backup(moved, 'restore-mailbox', '--force', file, 'ann') == '1 entry restored\n'
 
 
 def upload_records(mta, other):

@@ -91,14 +91,11 @@ static const json_t *domain_of(const json_t *site)
 }
 
 /* A store has no identifier, but a site cannot be renamed. Two sites may have the same name, for
- * example in two countries. Their domains then differ, although the live site has not been edited
- * since the saved revision. */
+ * example in two countries. Their domains then differ. */
 static bool is_same_site(const json_t *saved, const json_t *live)
 {
     if (!conf_dn_equal(x4_json_text_or(saved, "dn", ""), x4_json_text_or(live, "dn", "")))
         return false;
-    if (x4_json_int(live, "revision") > x4_json_int(saved, "revision"))
-        return true;
     return !domain_of(saved) || json_equal(domain_of(saved), domain_of(live));
 }
 
@@ -115,7 +112,8 @@ static void refuse_other_site(struct bulk *b, struct restore *restore)
     b->status = complain(EXIT_REFUSED,
                          "the backup is of another site: the name or the domain of its site %s "
                          "differs from that of %s; nothing was restored. Use a backup of this "
-                         "site, or --force to copy the other site's mail",
+                         "site, or --force to copy the other site's mail or if you have changed "
+                         "the domain",
                          x4_json_text(saved, "dn"), x4_json_text(live, "dn"));
 }
 
