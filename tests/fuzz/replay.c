@@ -31,6 +31,7 @@ enum {
 /* The target sees exactly size octets, so that the address sanitizer catches a read behind them. */
 static void run(const uint8_t *data, size_t size)
 {
+    /* The input is a file of ours. NOLINTNEXTLINE(clang-analyzer-optin.taint.TaintedAlloc) */
     uint8_t *copy = malloc(size);
 
     if (!copy && size)

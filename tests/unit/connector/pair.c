@@ -224,7 +224,8 @@ void pair_settle(struct pair *p)
     unsigned steps = 0;
 
     while (store_dispatch(p->a.store) || store_dispatch(p->b.store) || sim_step(p->net)) {
-        assert(++steps < 10 * 1000 * 1000); /* a loop that time does not end */
+        steps++;
+        assert(steps < 10 * 1000 * 1000); /* a loop that time does not end */
     }
 }
 

@@ -230,7 +230,7 @@ static void check(struct fixture *f, const struct row *r)
     assert_int_equal(io_addr_parse(r->peer ? r->peer : "192.0.2.1", 40000, &peer), X4_OK);
     m = x400_mismatches(&f->profile, &f->stack, &e);
     if (m != r->mismatches)
-        print_error("row %d\n", (int)(r - rows));
+        print_error("connector %s, expected \"%s\"\n", r->connector, r->told ? r->told : "");
     assert_int_equal(m, r->mismatches);
     buf_init(&told, 4096);
     x400_explain(&f->profile, m, &e, &told);

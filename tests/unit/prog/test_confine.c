@@ -82,6 +82,7 @@ static int act_type_into_terminal(void)
 
 static int map(int protection)
 {
+    /* The sandbox must refuse this. NOLINTNEXTLINE(clang-analyzer-security.MmapWriteExec) */
     return mmap(NULL, PAGE, protection, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) == MAP_FAILED ? errno
                                                                                           : 0;
 }

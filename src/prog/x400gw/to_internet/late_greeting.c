@@ -24,6 +24,7 @@ static void check_watched(void)
 
     if (watched < 0 || (clock_ms() < watched_until && connection_is_quiet(watched, 0)))
         return;
+    /* The socket does not block. NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection) */
     if (recv(watched, &first_digit, 1, 0) == 1 && first_digit == '2')
         slow_until = watched_until;
     close_watched();
