@@ -301,7 +301,7 @@ def long_phases(optimised: Stage) -> list[Phase]:
     forms = [[site_month(form)] if form == form_in_turn() else [site_month(form), *site_lane(form)]
              for form in SITE_FORMS]
     stories = Pytest('site-stories', ['--tier=release', SITE, f'--deselect={MONTH}',
-                                      f'--ignore={FAULT_MATRIX}', f'--ignore={RESTORE}'])
+                                      f'--ignore={FAULT_MATRIX}', f'--ignore={RESTORE}', '--numprocesses=3'])
     stories.within(minutes=180).described('the complete site in all three forms: failures of hosts and links')
     for stage in promised, stories, *(stage for lane in forms for stage in lane):
         stage.needing(optimised)
