@@ -139,10 +139,11 @@ def test_a_restore_with_a_mounted_folder(form, tmp_path, same_day):
 
 
 @needs_site()
-def test_a_single_host_moves_to_new_hardware(tmp_path, same_day):
+@pytest.mark.parametrize('form', ['single-host'])  # The release check selects these tests by their form.
+def test_a_single_host_moves_to_new_hardware(form, tmp_path, same_day):
     """As the guide says, the applications of the drop folders and Ann's script are stopped. The queue of
     Postfix is not moved. All other mail keeps coming."""
-    with FORMS['single-host'](tmp_path) as site:
+    with FORMS[form](tmp_path) as site:
         traffic, old = site.traffic, site.main_host
         paths = traffic.paths
         traffic.paths = [path for path in paths
