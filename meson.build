@@ -1,5 +1,5 @@
 project('x400d', 'c',
-  version: '0.9.0',
+  version: '0.10.0~dev',
   license: 'Apache-2.0',
   meson_version: '>= 0.61',
   default_options: ['warning_level=3', 'buildtype=debugoptimized', 'b_ndebug=false', 'sysconfdir=/etc'])

@@ -14,7 +14,7 @@
 %global timers x400-backup.timer x400-backup-copy.timer x400-sync.timer
 
 Name:           x400d
-Version:        0.9.0
+Version:        0.10.0~dev
 Release:        1%{?dist}
 Summary:        X.400 message transfer agent for TCP/IP networks and clusters
 # The page of the web console includes Preact.
@@ -314,6 +314,9 @@ fi
 %doc %{_datadir}/doc/x400d/docs/
 
 %changelog
+* Sat Jan 09 2027 x400d maintainers <maintainers@x400d.invalid> - 0.10.0~dev-1
+- Development version.
+
 * Sat Jan 09 2027 x400d maintainers <maintainers@x400d.invalid> - 0.9.0-1
 - See NEWS.md for the changes and the upgrade steps.
 
