@@ -32,9 +32,9 @@ STOPPED_CLOCK = pathlib.Path(__file__).with_name('stopped_clock.c')
 # To accept the cost of a change, raise the job's value and give the reason. A negative value keeps a gain
 # over the last release. Reset all values to 0.03 after the next release.
 ALLOWED_GROWTH = {'relay-1KiB': 0.03, 'relay-1MiB': 0.03, 'import': 0.03, 'start': 0.03,
-                  'quota': -0.75, 'display-name': -0.55, 'leave': -0.55, 'tracking-search': -0.34,
-                  'eml': -0.2, 'change': -0.93, 'list-quota': -0.52, 'outcome-search': -0.64,
-                  'connector-search': -0.81, 'alias': -0.97}
+                  'quota': 0.03, 'display-name': 0.03, 'leave': 0.03, 'tracking-search': 0.03,
+                  'eml': 0.03, 'change': 0.03, 'list-quota': 0.03, 'outcome-search': 0.03,
+                  'connector-search': 0.03, 'alias': 0.03}
 RELAYED = {KIB: 150, MIB: 6}  # messages of each size
 QUEUED, MAILBOXES = 30000, 500
 PEOPLE, TRACKED, STORED, TEXT_LINES = 5000, 1000, 1000, 3000  # of the site that has been in use

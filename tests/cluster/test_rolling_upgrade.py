@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """The guide's steps for an upgrade, under traffic."""
-import json
 import shutil
 import signal
 import time
@@ -8,7 +7,6 @@ import time
 import pytest
 
 from harness.api import Api
-from harness.gateway import gateway_dn
 from harness.lab import FROZEN, GONE, Passive
 from harness.mta import BUILD, X400D, CtlError, wait_for
 from upgrade import interface
@@ -17,8 +15,8 @@ CANNOT_START, NOT_FOLLOWED = 20059, 20651
 PROGRAM, MODULE = X400D.relative_to(BUILD), 'src/store/postgresql/x400d-postgresql.so'
 # Each is an object and a setting from src/management/common/new_attributes.c. The last release has
 # RELEASED_ATTRIBUTE, and lacks NEW_ATTRIBUTE, which is None until a class gets its first new attribute.
-RELEASED_ATTRIBUTE = '--class', 'gateway', 'Internet', 'drop-labels-up-to=unclassified'
-NEW_ATTRIBUTE = 'ann', 'away-deputy=bob', 'away-from=2090-01-01'
+RELEASED_ATTRIBUTE = 'ann', 'away-deputy=bob', 'away-from=2090-01-01'
+NEW_ATTRIBUTE = None
 
 
 @pytest.fixture(params=['next schema', pytest.param('last release', marks=pytest.mark.mixed_versions)])
@@ -153,8 +151,6 @@ def test_only_new_attributes_are_refused_until_the_last_node_is_upgraded(last_re
         return old_version in [node.get('version') for node in first.ask('node', 'list')]
 
     wait_for(sees_old_node, 'the old node publishes its version', every=0.2)
-    gateway = {'domain': 'x400.example.com', 'or-address': f'O=MailGate; {lab.place.space}'}
-    first.ctl('apply', '-', text_input=json.dumps({'objects': {gateway_dn(lab.place): gateway}}).encode())
     if NEW_ATTRIBUTE:
         with pytest.raises(CtlError, match=f'node {last.name} runs an older release'):
             first.ask('set', *NEW_ATTRIBUTE)

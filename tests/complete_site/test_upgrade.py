@@ -36,10 +36,10 @@ def run_checklist(site):
     in_sentences = re.findall(r'`(x400[^`]*)` (?:shows|lists|prints)', checklist)
     in_blocks = re.findall(r'^(x400.*?)(?: \| jq .*)?$', ''.join(checklist.split('```')[1::2]), re.M)
     checks = {*in_tables, *in_sentences, *in_blocks}
-    assert checks
+    assert checks or 'x400ctl' not in checklist
     host = site.service_host()
     for check in checks:
-        done = host.run(check.replace('CONNECTOR', 'Paris').replace('LONDON', 'IUT-REGION'))
+        done = host.run(check.replace('CONNECTOR', 'Paris'))
         assert done.returncode == 0 or (done.returncode == 1 and not done.stderr), f'{check}: {done.stderr}'
 
 
