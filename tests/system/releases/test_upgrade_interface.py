@@ -13,9 +13,6 @@ from upgrade.compare import narrowed
 
 LAST = recording.releases('interface.json')[-1]
 PROMISED = recording.read(LAST / 'interface.json')
-# Needed beside 0.8, whose recording has the output of "orphans" under that command's former name.
-PROMISED['json-of-a-site'] = {command.replace('remains ', 'orphans '): fields
-                              for command, fields in PROMISED['json-of-a-site'].items()}
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
