@@ -52,6 +52,14 @@ def test_a_request_that_is_repeated_in_another_order_sends_nothing(served):
     assert [len(mta.messages(user)) for user in ('buyer', 'filing')] == [1, 1]
 
 
+@over(*WITHOUT_MAIL_API, '0.6.0', '0.7.0', '0.8.0')
+def test_the_key_of_a_failed_message_stays_used(served):
+    _, with_token, was = served
+    answer = with_token['active'].ask('POST', 'send', applications.FAILED_ORDER, applications.FAILED_KEY)
+    assert (answer.status, answer.body['id']) == (409, was['failed']['id'])
+    assert answer.body['error'] == 'already-failed'
+
+
 @over(*WITHOUT_MAIL_API)
 def test_a_cursor_misses_no_entry(served, request):
     """Restoring a dump makes every cursor invalid. The listing then begins again, and says so."""

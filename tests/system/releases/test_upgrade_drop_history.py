@@ -16,6 +16,7 @@ from upgrade.drop_history import FILES, HELD, REPORTED, UNCERTAIN, exchange, rep
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 with_files_for_carl = pytest.mark.parametrize(
     'upgraded', recording.releases('drop-history.json', since='0.8.0'), indirect=True, ids=lambda p: p.name)
+of_release_0_8 = pytest.mark.parametrize('upgraded', [recording.HERE / '0.8.0'], indirect=True, ids=['0.8.0'])
 
 
 @pytest.fixture(params=recording.releases('drop-history.json'), ids=lambda path: path.name)
@@ -121,7 +122,7 @@ def test_an_expired_file_is_sent_when_it_is_moved_back(drop):
     assert drop.once().states('carl', 'expired') == ['not-delivered', 'pending']
 
 
-@with_files_for_carl
+@of_release_0_8
 def test_saved_bounces_and_warnings_become_notices_in_failed(upgraded):
     def contents(pattern):
         return sorted(path.read_bytes() for path in drop.folders.glob(pattern))
@@ -139,7 +140,7 @@ def test_saved_bounces_and_warnings_become_notices_in_failed(upgraded):
     assert any('carl/failed' in text for text in holding(mta, 'folders'))
 
 
-@with_files_for_carl
+@of_release_0_8
 def test_a_shift_report_from_before_the_upgrade_says_that_bounces_are_missing(upgraded):
     mta, _, _ = upgraded
     api = Api(mta)

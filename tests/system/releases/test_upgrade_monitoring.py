@@ -17,6 +17,13 @@ def upgraded(world, request):
     return monitoring.opened(world, request.param)
 
 
+@pytest.mark.parametrize('release', recording.releases('monitoring.json', since='0.9.0'),
+                         ids=lambda path: path.name)
+def test_the_shift_report_of_an_earlier_day_is_unchanged(world, release):
+    mta, _, was = monitoring.opened(world, release)
+    assert not missing(was['shift-report'], monitoring.shift_report(mta, was['shift-report']['period']))
+
+
 def test_the_state_is_complete_and_the_statistics_continue(upgraded):
     mta, calendar, was = upgraded
     assert not unintended(missing(was['state'], monitoring.stored_state(mta)))
