@@ -100,12 +100,3 @@ json_t *conf_dependent_defaults(const struct conf_object *object)
     }
     return all;
 }
-
-bool conf_uses_dependent_default(const struct conf_object *object, const char *attribute)
-{
-    for (const struct dependent_default *row = defaults; row < defaults + DEFAULTS; row++) {
-        if (strcmp(row->attribute, attribute) == 0 && applies(row, object))
-            return !conf_is_set(object, attribute);
-    }
-    return false;
-}

@@ -8,8 +8,6 @@
 /* Returns the object's built-in defaults, which are object->fallback with the dependent defaults
  * that apply. The result is a new reference, or NULL if out of memory. */
 json_t *conf_dependent_defaults(const struct conf_object *object);
-/* Returns true if the object has no value for the attribute, and a dependent default applies. */
-bool conf_uses_dependent_default(const struct conf_object *object, const char *attribute);
 
 /* Returns true if a connector with these attributes routes to A=ICAO or to an AFTN centre. */
 bool conf_aftn_is_air_traffic(const json_t *connector);

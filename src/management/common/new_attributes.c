@@ -6,39 +6,14 @@
 
 #include "base/error.h"
 #include "base/json.h"
-#include "conf/schema/dependent.h"
 #include "management/common/cluster_view.h"
 
 #include <stdio.h>
 
 /* What the last release lacks. */
 static const struct new_attribute new_attributes[] = {
-    {"0.9", "mailbox", "away-deputy"},
     {NULL},
 };
-
-/* Needed beside 0.8, whose nodes would reorder air traffic, or wrap files for a 1984 peer. */
-static const struct {
-    const char *name;
-    struct new_attribute refusal;
-} dependent_defaults[] = {
-    {"keep-order",
-     {.release = "0.9", .class_name = "connector", .attribute = "keep-order as a default"}},
-    {"body-parts",
-     {.release = "0.9", .class_name = "connector", .attribute = "body-parts as a default"}},
-};
-
-static const struct new_attribute *find_dependent_default(const struct conf_diff_item *item)
-{
-    for (size_t i = 0; i < sizeof(dependent_defaults) / sizeof(*dependent_defaults); i++) {
-        const char *name = dependent_defaults[i].name;
-
-        if (item->after && conf_uses_dependent_default(item->after, name) &&
-            !(item->before && conf_uses_dependent_default(item->before, name)))
-            return &dependent_defaults[i].refusal;
-    }
-    return NULL;
-}
 
 static bool has(const struct conf_object *object, const struct new_attribute *n)
 {
@@ -52,7 +27,7 @@ static const struct new_attribute *find_in_item(const struct conf_diff_item *ite
         if (has(item->after, n) && !has(item->before, n))
             return n;
     }
-    return find_dependent_default(item);
+    return NULL;
 }
 
 const struct new_attribute *new_attribute_find_in_class(const struct conf_diff *diff,

@@ -8,7 +8,6 @@
 #include "base/error.h"
 #include "conf/directory/index/served.h"
 #include "conf/document/compact_json.h"
-#include "conf/schema/upgrade.h"
 #include "management/common/context.h"
 #include "management/config/reload.h"
 #include "management/mailbox/dead_letters.h"
@@ -36,19 +35,6 @@ int control_configure(struct control *c, struct directory *directory, char *text
     return error;
 }
 
-/* Needed beside 0.8: without these values, an older node that shares the store would fall back to
- * the unsafe default of a removed attribute. */
-static void print_removed_attributes(const struct conf_class *class_, struct buf *text)
-{
-    const struct conf_upgrade *row = NULL;
-
-    /* With convert-relayed, such a node would turn relayed text into question marks. */
-    if (class_->id == CONF_CONNECTOR)
-        return;
-    while ((row = conf_next_upgrade(class_, CONF_REMOVED, row)))
-        buf_printf(text, "%s\"%s\":%s", text->len > 1 ? "," : "", row->attribute, row->value);
-}
-
 /* Stores the object in the JSON format that directory_load() expects. */
 int control_put_entry(struct store_txn *txn, const struct conf_object *o)
 {
@@ -63,7 +49,6 @@ int control_put_entry(struct store_txn *txn, const struct conf_object *o)
         buf_u8(&text, ':');
         compact_json_print(value, &text);
     }
-    print_removed_attributes(o->class_, &text);
     if (o->revision != 1)
         buf_printf(&text, "%s\"revision\":%lld", text.len > 1 ? "," : "", (long long)o->revision);
     buf_u8(&text, '}');

@@ -35,22 +35,13 @@ struct site_export {
     const struct conf_object *last; /* the object that was printed last */
 };
 
-static json_t *object_json(const struct site_export *e, const struct conf_object *object)
-{
-    json_t *json = conf_object_json(object, e->secrets, e->effective);
-
-    /* Needed beside 0.8: its x400gw would stop rewriting senders without this attribute. */
-    if (e->class_ && !e->effective && object->class_->id == CONF_GATEWAY)
-        json_object_set_new(json, "rewrite-senders", json_true());
-    return json;
-}
-
 static void print_object(const struct site_export *e, const struct conf_object *object,
                          struct buf *out)
 {
     const struct format *f = e->format;
     const size_t head = strlen(f->head), around = head + strlen(f->tail);
-    json_t *file = json_pack("{s:{s:o}}", "objects", object->dn, object_json(e, object));
+    json_t *file = json_pack("{s:{s:o}}", "objects", object->dn,
+                             conf_object_json(object, e->secrets, e->effective));
     char *text = !file           ? NULL
                  : f->json_flags ? json_dumps(file, f->json_flags)
                                  : conf_yaml_print(file);
