@@ -496,7 +496,6 @@ void gateway_receive_report(struct gateways *all, const json_t *body, struct adm
         const json_t *dismissal = json_object_get(all->heard[HEARD_DISMISSALS], k->dn);
 
         accept_report(all, k, reported, body);
-        /* Needed beside 0.8, whose gateways steer routing only with "heeds-probation". */
         admin_reply_json(reply, json_pack("{s:i, s:b, s:O*, s:O*, s:O*, s:O*}", "valid-s",
                                           SILENCE_MS / SECOND_MS, "heeds-probation", true, "faults",
                                           json_object_get(reported, "faults"), "flows",

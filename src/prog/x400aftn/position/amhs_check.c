@@ -114,9 +114,8 @@ static int check_alternate(struct amhs_check *c, const struct aftn_message *m, s
     const json_t *route = route_of(c, m, to), *prospect = json_object_get(route, "prospect");
     const char *own = c->settings->connector;
 
-    if (!prospect) /* Needed beside 0.8: an answer without a prospect comes from its x400d. */
-        return OBSTACLE("x400d has not answered the query for a route to %.*s%s", SLICE_ARG(to),
-                        route ? ", because it runs an older release than the gateway" : "");
+    if (!prospect)
+        return OBSTACLE("x400d has not answered the query for a route to %.*s", SLICE_ARG(to));
     if (own && conf_dn_equal(x4_json_text_or(route, "chosen", ""), own))
         return OBSTACLE("the route to %.*s leads back to this circuit", SLICE_ARG(to));
     if (x4_json_text_is(prospect, "outcome", "passes"))

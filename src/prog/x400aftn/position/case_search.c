@@ -80,7 +80,6 @@ int answer_cases(struct request *r)
     items = json_array();
     for (size_t i = 0; i < page.count; i++)
         add_if_matching(r, filter, page.ids[i], items);
-    /* Needed beside 0.8, whose x400d refuses an answer without "filtered". */
     r->answer = json_pack("{s:o, s:o?, s:o*}", "items", items, "next",
                           page.cursor ? position_id_json(page.cursor) : NULL, "filtered",
                           source.text && *source.text ? json_true() : NULL);
