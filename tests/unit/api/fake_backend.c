@@ -533,11 +533,11 @@ static void fake_track(void *ctx, const struct admin_query *query, struct admin_
         admin_query_int(query, "limit", ADMIN_PAGE_ROWS));
     admin_reply_json(
         reply,
-        json_pack("{s:[{s:s, s:I, s:s, s:s, s:[{s:s, s:s, s:I, s:s}, {s:s, s:s}]}], s:o}",
+        json_pack("{s:[{s:s, s:I, s:s, s:s, s:s, s:[{s:s, s:s, s:I, s:s}, {s:s, s:s}]}], s:o}",
                   "messages", "mts-id", "[/ADMD= /C=GB/;EX1.1]", "time-ms",
                   (json_int_t)1795348800104, "kind", "message", "originator", "/S=Ann/ADMD= /C=GB/",
-                  "recipients", "address", "/S=Bob/ADMD= /C=FR/", "outcome", "not-delivered",
-                  "time-ms", (json_int_t)1795348800104, "detail",
+                  "outcome", "not-delivered", "recipients", "address", "/S=Bob/ADMD= /C=FR/",
+                  "outcome", "not-delivered", "time-ms", (json_int_t)1795348800104, "detail",
                   "unable-to-transfer/unrecognised-OR-name", "address", "/S=Eva/ADMD= /C=DE/",
                   "outcome", "pending", "next", before ? json_null() : json_integer(7)));
 }

@@ -248,10 +248,10 @@ declare namespace Api {
      * The EDI control references, such as "4711, 4712". Returned under the same conditions as ipm.
      */
     reference?: string;
-    /** The outcome of all recipients together. Release 0.8 returns neither it nor the counts. */
-    outcome?: DeliveryState;
+    /** The outcome of all recipients together. */
+    outcome: DeliveryState;
     /** The number of recipients that the sender specified. */
-    'recipient-count'?: Integer;
+    'recipient-count': Integer;
     /** The number of recipients and list members whose copy has failed. */
     failures?: Integer;
     recipients: TrackedRecipient[];

@@ -127,7 +127,7 @@ declare namespace Api {
     };
     /**
      * The number of items whose addresses were counted. Each node counts a sample of at most 10000
-     * items. Nodes before 0.8.0 count none.
+     * items.
      */
     examined?: Integer;
     /** There were too many addresses, so some are omitted, and their counts may be too low. */

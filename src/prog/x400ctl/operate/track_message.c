@@ -207,8 +207,8 @@ const json_t *listed_recipient(const json_t *message)
 const json_t *listed_outcome(const json_t *message)
 {
     const json_t *recipient = listed_recipient(message);
-    const char *outcome = x4_json_text(message, "outcome"); /* Needed beside 0.8: it may be NULL. */
-    const bool says_more = !outcome || x4_json_text_is(recipient, "outcome", outcome);
+    const char *outcome = x4_json_text_or(message, "outcome", "");
+    const bool says_more = x4_json_text_is(recipient, "outcome", outcome);
 
     return is_match(recipient) || says_more ? recipient : message;
 }

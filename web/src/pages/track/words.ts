@@ -31,11 +31,11 @@ export function worstFirst<T extends Tracked>(recipients: readonly T[]): T[] {
   return [...recipients].sort((a, b) => rank(a) - rank(b));
 }
 
-/** A recipient with the message's outcome may say more about it. A 0.8 peer gives no summary. */
+/** A recipient with the message's outcome may say more about it. */
 export function summaryOf(message: Api.TrackedMessage): [Tone, string] {
   const [worst] = worstFirst(message.recipients.filter(({ added }) => !added));
-  if (worst && (!message.outcome || worst.outcome === message.outcome)) return outcomeOf(worst);
-  return outcomeOf({ outcome: message.outcome ?? 'pending' });
+  if (worst?.outcome === message.outcome) return outcomeOf(worst);
+  return outcomeOf({ outcome: message.outcome });
 }
 
 export const isWaiting = ({ outcome }: Tracked) => outcome === 'pending';
