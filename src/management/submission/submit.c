@@ -8,7 +8,6 @@
 #include "conf/directory/former_names.h"
 #include "management/common/cluster_view.h"
 #include "management/common/context.h"
-#include "management/common/new_attributes.h"
 #include "management/common/task.h"
 #include "management/submission/content_check.h"
 #include "management/submission/submission.h"
@@ -170,15 +169,6 @@ static void answer_with_key(void *ctx, int error, const struct mta_accepted *acc
         task_answer(s, submitted_json(s, accepted->mts_id));
 }
 
-/* Needed beside 0.8, which stores a token's keys under the token's name. */
-static bool has_older_node(const struct control *c)
-{
-    static const struct new_attribute keys = {.release = "0.9", .class_name = "token"};
-    char unused[CONTROL_TEXT];
-
-    return new_attribute_check_nodes(c, &keys, unused, sizeof(unused)) != X4_OK;
-}
-
 /* A key belongs to its user. The keys of a token belong to its mailbox instead, so that a retry is
  * recognised after the token has been replaced. */
 static void choose_keys(struct submission *s)
@@ -194,12 +184,9 @@ static void choose_keys(struct submission *s)
     snprintf(s->mailbox_key, sizeof(s->mailbox_key), "mailbox\n%s\n%s",
              directory_lasting_name(mta_directory(control_mta(s->task.c)), mailbox),
              admin_reply_key(reply));
-    if (has_older_node(s->task.c)) {
-        s->how.other_key = s->mailbox_key;
-    } else {
-        s->how.key = s->mailbox_key;
-        s->how.other_key = s->user_key;
-    }
+    s->how.key = s->mailbox_key;
+    /* Up to release 0.8, a token's keys were stored under the token's name. */
+    s->how.other_key = s->user_key;
 }
 
 /* A submission that cannot be accepted gets its error only if its key is new, and is otherwise

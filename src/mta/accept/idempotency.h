@@ -22,7 +22,7 @@ struct mta_accepted {
 
 struct mta_idempotent {
     const char *key; /* copied; NULL after mta_submit_for_agent() */
-    /* Needed beside 0.8: a second key, which is only looked up. May be NULL; must stay valid. */
+    /* A second key, which is only looked up. May be NULL; must stay valid. */
     const char *other_key;
     /* with a key: digest of the request, to detect reuse of the key for another request */
     int64_t digest;
