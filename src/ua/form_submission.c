@@ -101,6 +101,8 @@ int ua_form_content(const struct ua_form *f, size_t copy, json_t *envelope, stru
     if (error)
         return error;
     *content = written.content;
+    /* x400d ignores "composed". But x400drop may repeat a submission that an earlier release has
+     * begun, and its idempotency key is valid only for the same octets. */
     types = json_pack("{s:s, s:s*, s:b, s:o}", "content-type",
                       ipm_content_type(&m) == IPM_CONTENT_P22 ? "p22" : "p2", "priority",
                       m.ats ? priorities[ats_priorities[m.ats->priority].transfer] : NULL,

@@ -63,9 +63,6 @@ FAULTS = {
     'mail is collected too seldom': [
         ('src/connector/x400/calling/mail_collection.c', 'k->waiting_since + k->interval_ms',
          'k->waiting_since + 2 * k->interval_ms')],
-    'only composed mail is converted': [
-        ('src/mta/convert/rules.c', 'if (capabilities.refused_forms || capabilities.refused_sets)',
-         'if (capabilities.refused_forms && w->next_history.composed)')],
     'mail does not wait for the encoding of its peer': [
         ('src/mta/send/encoding_test.c', 'risk != MTA_RISKS_DISCARD && !is_suspected', '!is_suspected')],
     'a copy in doubt gets new terms': [

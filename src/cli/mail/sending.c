@@ -291,9 +291,6 @@ json_t *probe_envelope(const struct args *args)
     struct ua_form form = {NULL};
     json_t *envelope = fill_form(args, true, &form) ? ua_form_envelope(&form, 0) : NULL;
 
-    /* A probe with information types represents a message that this program would compose. */
-    if (args_option(args, "information-type"))
-        json_object_set_new(envelope, "composed", json_true());
     json_decref(form.json);
     return envelope;
 }

@@ -104,8 +104,6 @@ static int read_on(struct submission *s)
     if (!s->in)
         return X4_ENOMEM;
     mta_in_user(s->in, admin_reply_user(s->task.reply));
-    if (x4_json_flag(s->envelope, "composed"))
-        mta_in_composed(s->in);
     if (s->early.len)
         mta_in_content(s->in, buf_view(&s->early));
     drop_envelope(s);

@@ -212,11 +212,6 @@ void mta_in_record(struct mta_in *in, mta_record_fn *record, void *ctx)
     in->record_ctx = ctx;
 }
 
-void mta_in_composed(struct mta_in *in)
-{
-    in->composed = true;
-}
-
 void mta_in_user(struct mta_in *in, const char *user)
 {
     free(in->user);
@@ -359,7 +354,6 @@ static int decide_submitted(struct mta_in *in, struct mta_work *w)
 
     if (error)
         return error;
-    w->next_history.composed = in->composed;
     w->root->counters->submitted++;
     take_over(in, w);
     mta_archive_submission(w, in->user);

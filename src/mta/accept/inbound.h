@@ -43,8 +43,6 @@ void mta_in_user(struct mta_in *in, const char *user);
  * lost a claim. An error ends the submission, X4_EEXIST as X4_EBUSY. */
 typedef int mta_record_fn(void *ctx, struct store_txn *txn);
 void mta_in_record(struct mta_in *in, mta_record_fn *record, void *ctx);
-/* Submission: the content was composed for it. Needed beside 0.8, which converts no other mail. */
-void mta_in_composed(struct mta_in *in);
 /* Submission: octets of the content, in order. */
 void mta_in_content(struct mta_in *in, struct slice octets);
 /* Does so much wait for the disk that reading from the peer must pause? */

@@ -18,7 +18,6 @@ struct mta_in {
     bool from_other_md;
     bool is_1984;
     bool submission;
-    bool composed;
     struct buf envelope;   /* encoded envelope of a submission */
     mta_record_fn *record; /* may be NULL */
     void *record_ctx;

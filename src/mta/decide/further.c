@@ -48,7 +48,6 @@ static int begin_further(struct mta_work *parent, struct further *f)
     w->next_history.is_distress = parent->next_history.is_distress;
     w->next_history.answers_distress = parent->next_history.answers_distress;
     w->next_history.was_in_doubt = parent->next_history.was_in_doubt;
-    w->next_history.composed = parent->next_history.composed;
     w->next_history.is_courtesy_copy = f->is_courtesy_copy;
     w->next_history.borrowed = f->borrowed;
     mta_mail_rules_inherit(w, parent, is_rule_copy || f->stems_from_rule_copy);

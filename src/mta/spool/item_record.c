@@ -62,7 +62,7 @@ static SEQUENCE(
     MEMBER("form", form, &ber_type_integer, BER_CONTEXT(FORM), BER_DEFAULT),
     MEMBER("rank", rank, &ber_type_integer, BER_CONTEXT(7), BER_OPTIONAL),
     MEMBER("courtesy-copy", is_courtesy_copy, &ber_type_boolean, BER_CONTEXT(8), BER_DEFAULT),
-    MEMBER("composed", composed, &ber_type_boolean, BER_CONTEXT(20), BER_DEFAULT),
+    /* Do not use [20], which stored items may have. */
     MEMBER("terms", rules, &ber_type_integer, BER_CONTEXT(TERMS), BER_DEFAULT),
     MEMBER("traits", traits, &ber_type_integer, BER_CONTEXT(TRAITS), BER_DEFAULT),
     MEMBER("first-arrival", first_arrival_ms, &ber_type_integer, BER_CONTEXT(23), BER_DEFAULT),

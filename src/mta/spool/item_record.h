@@ -52,7 +52,6 @@ struct mta_history {
     int64_t rules;          /* content conversion rules; see rules.h */
     int64_t traits;         /* next hop's traits used for the copy; see mta_profile_traits() */
     bool was_in_doubt;      /* a copy may have left unconfirmed, by this or an earlier route */
-    bool composed;          /* composed by a user agent of this MTA */
     bool is_distress;       /* an ATS message with the priority SS */
     bool answers_distress;  /* a distress receipt: handled like distress, but raises no alert */
     bool is_courtesy_copy;  /* a forwarded copy of a message that the mailbox has also kept */

@@ -23,7 +23,7 @@ declare namespace Api {
     'disclose-recipients'?: boolean;
     'conversion-prohibited'?: boolean;
     'conversion-with-loss-prohibited'?: boolean;
-    /** Ignored, except by a node of release 0.8, which converts only such messages. */
+    /** Ignored. */
     composed?: boolean;
     /** If true, delivery fails for any recipient that is a distribution list. */
     'expansion-prohibited'?: boolean;
