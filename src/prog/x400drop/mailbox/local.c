@@ -275,18 +275,16 @@ static int call_mailbox(struct client *client, const char *method, struct path r
     return call_finish(client, &call, answer);
 }
 
-/* Needed beside 0.8: that release of x400d denies the request. */
 int local_delivery_status(struct client *client, const char *local_id, json_t **status)
 {
     struct api_call *call = open_call(
         client, (struct api_request){"GET", "/v1/track/status", .parameters = {{"id", local_id}},
                                      .connection = kept_connection(client)});
-    const bool is_denied = api_call_status(call) == 403;
     const int error = call_finish(client, &call, status);
 
     if (error || !x4_json_text(*status, "status"))
         x4_json_replace(status, NULL);
-    return error == X4_ENOTFOUND || is_denied ? X4_OK : error;
+    return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
 static int list(struct client *client, int64_t after, json_t **page, bool *has_more)

@@ -4,17 +4,14 @@
 
 #include "prog/x400drop/core/expiry_clock.h"
 #include "prog/x400drop/records/history.h"
-#include "prog/x400drop/records/migration.h"
 
 #include <fcntl.h>
 
 static int remove_submission(struct drop *d, json_t *submission)
 {
-    const struct path paths[] = {submission_path(submission, TAKEN),
-                                 submission_status_path(submission, "status"),
-                                 submission_index_path(member(submission, "mts-id")),
-                                 migration_old_index_path(member(submission, "mts-id")),
-                                 submission_path(submission, FOLLOWED)};
+    const struct path paths[] = {
+        submission_path(submission, TAKEN), submission_status_path(submission, "status"),
+        submission_index_path(member(submission, "mts-id")), submission_path(submission, FOLLOWED)};
     int error = X4_OK;
 
     if (!history_finish(d, submission))

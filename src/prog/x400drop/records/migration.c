@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts the records of release 0.8 and earlier, which have no version. Each step replaces one
  * file atomically and may be repeated, and the version is written last. After a crash, the
- * migration therefore simply starts again.
- *
- * Release 0.8 can use the converted records, and what it writes needs no conversion, except for its
- * notices. It may therefore take over shared folders during a rolling upgrade. */
+ * migration therefore simply starts again. */
 #include "prog/x400drop/records/migration.h"
 
 #include "base/hash.h"
@@ -175,7 +172,7 @@ static int migrate_if_note(struct drop *d, int folder, const char *name, void *u
 
 /* Up to release 0.6, the name of the index file depended on how the domain was spelled. Releases
  * 0.7 and 0.8 wrote both files. */
-struct path migration_old_index_path(const char *mts_id)
+static struct path old_index_path(const char *mts_id)
 {
     return path_of(SUBMITTED "/%016llx",
                    (unsigned long long)hash_caseless(HASH_START, slice_str(mts_id)));
@@ -183,7 +180,7 @@ struct path migration_old_index_path(const char *mts_id)
 
 static int migrate_index(struct drop *d, const char *mts_id)
 {
-    const struct path old_path = migration_old_index_path(mts_id);
+    const struct path old_path = old_index_path(mts_id);
     const struct path path = submission_index_path(mts_id);
     struct stat about;
     const int error = file_stat(d->context, old_path, &about);
@@ -326,6 +323,8 @@ static int migrate(struct drop *d)
         error = folder_each(d, path_of(DUE), migrate_submission, &(struct path){DUE});
     if (!error)
         error = folder_each(d, path_of(FOLLOWED), migrate_submission, &(struct path){FOLLOWED});
+    if (!error)
+        error = folder_each(d, path_of("."), move_old_notices, NULL);
     return error ? error : file_save_json(d->context, path_of(VERSION_FILE), version);
 }
 
@@ -339,8 +338,5 @@ int migration_run(struct drop *d)
         error = migrate(d);
         flock(d->work, LOCK_UN);
     }
-    /* Needed beside 0.8: this step is repeated at each start. */
-    if (!error)
-        error = folder_each(d, path_of("."), move_old_notices, NULL);
     return drop_is_stopping(d) ? X4_OK : error;
 }

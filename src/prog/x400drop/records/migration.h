@@ -10,5 +10,3 @@ int migration_check_version(struct drop *d);
 /* Call this before the health file is written. If x400drop is stopped meanwhile, it returns X4_OK,
  * and the next start resumes the conversion. */
 int migration_run(struct drop *d);
-/* Needed beside 0.8, which writes this second index file even after the conversion. */
-struct path migration_old_index_path(const char *mts_id);
