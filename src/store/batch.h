@@ -109,7 +109,7 @@ struct engine_batch_ops {
                        store_tracks_fn *each, void *ctx);
     int (*find_track_since)(struct engine *engine, int64_t time_ms, int64_t *number);
     int (*get_totals)(struct engine *engine, struct store_total *totals, size_t count);
-    bool (*lacks_totals)(struct engine *engine); /* Needed beside 0.8. */
+    bool (*lacks_totals)(struct engine *engine);
     int (*scan_note_ranges)(struct engine *engine, const struct store_notes_wanted *wanted,
                             store_notes_fn *each, void *ctx);
 };

@@ -14,7 +14,8 @@
 #include "store/record.h"
 
 enum { SQL_TEMPLATE_RECORDS = 2 };
-/* Needed beside 0.8, like {totals}: the first version of PostgreSQL's schema with that table. */
+/* The first version of PostgreSQL's schema with the table of totals. Nodes work with a database of
+ * release 0.8 while they add that table, because counting a large one would delay the start. */
 enum { SQL_SHARED_TOTALS_SCHEMA = 3 };
 
 struct sql_template {

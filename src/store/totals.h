@@ -30,9 +30,9 @@ static inline bool store_is_full(struct store_quota quota, int64_t entries, int6
     return (quota.entries && entries >= quota.entries) || (quota.octets && octets >= quota.octets);
 }
 
-/* Needed beside 0.8: returns true until a shared database has the table of totals. Until then, a
- * read adds up the entries, and a commit does not check store_quota.octets, because that could hold
- * up all other mail. */
+/* Returns true until a shared database has the table of totals. Until then, a read adds up the
+ * entries, and a commit does not check store_quota.octets, because that could hold up all other
+ * mail. */
 bool store_lacks_totals(struct store *store);
 
 /* ---- for engines ----------------------------------------------------------------------------- */

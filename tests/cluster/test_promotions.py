@@ -252,8 +252,6 @@ def test_the_last_release_confirms_its_commits_and_shares_its_file(sites, last_r
     first.program = last_release
     lab.create_site_on(first)
     switch_under_running_nodes(sites)
-    # The lock delays the upgrade of the schema, after which the last release could not start.
-    lab.enter_context(sites.new.transaction('LOCK x400.deliveries IN ROW EXCLUSIVE MODE'))
     for losses, program in enumerate([X400D, last_release], 1):
         sites.send(first)
         sites.stop(first)

@@ -6,7 +6,6 @@ import time
 
 import pytest
 
-from harness.api import Api
 from harness.lab import FROZEN, GONE, Passive
 from harness.mta import BUILD, X400D, CtlError, wait_for
 from upgrade import interface
@@ -90,46 +89,6 @@ def test_upgrade_of_active_nodes(replicated, releases, form):
     form.floor('messages a second', traffic.rate(), 196)
     form.figure('deliveries', traffic.finish())
     form.figure('takeovers, and nodes that froze', len(lab.events(GONE, FROZEN)), 0)
-
-
-@pytest.mark.mixed_versions
-def test_mailbox_totals_include_the_work_of_old_nodes(last_release, cold):
-    def is_delivered(node, size):
-        before = len(node.entries('bob'))
-        node.ask('send', '--from', user('bob'), '--to', user('bob'), '--text', 'x' * size)
-        return any('content-length' in e and e['content-length'] > size for e in node.entries('bob')[before:])
-
-    def deliver_and_delete(node):
-        assert is_delivered(node, 1000) and is_delivered(node, 2000)
-        node.ask('mailbox', 'delete', 'bob', 'first')
-        entries = node.entries('bob')
-        [box] = Api(first).get('/v1/mailboxes/search', filter='name=bob size>0')['items']
-        assert (box['entries'], box['octets']) == (len(entries), sum(e['content-length'] for e in entries))
-
-    def check_quota(node):
-        node.ask('set', 'bob', 'size-quota=1M')
-        assert [is_delivered(node, 120_000) for _ in range(10)] == [True] * 9 + [False]
-        node.ask('mailbox', 'delete', 'bob', '--filter', 'size>100K', '--yes')
-        assert is_delivered(node, 1000)
-
-    lab, first, user = cold, cold.nodes[0], cold.place.user
-    for node in lab.nodes:
-        node.program = last_release
-    traffic = lab.open().traffic()
-    for upgraded in lab.nodes:
-        install(lab, traffic, upgraded, X400D)
-        for node in lab.nodes:
-            deliver_and_delete(node)
-        if upgraded is first:
-            check_quota(first)
-    wait_for(lambda: lab.database.sql("SELECT value > 2 FROM x400.meta WHERE name = 'schema'") == 't',
-             'the schema is upgraded', every=0.2)
-    check_quota(first)
-    for node in lab.nodes:
-        deliver_and_delete(node)
-    traffic.finish()
-    assert first.tool('--check')[0] == 0
-    assert 'deadlock' not in lab.database.log.read_text()
 
 
 def added_attributes(old_node, new_node):

@@ -262,7 +262,7 @@ struct store_quota mta_lookups_add_entry(struct mta_lookups *a, const char *mail
     f->u.total.added_octets += (int64_t)len;
     if (!is_limited)
         return STORE_NO_QUOTA;
-    if (!f->u.total.quota.octets || !store_lacks_totals(a->mta->store)) /* Needed beside 0.8. */
+    if (!f->u.total.quota.octets || !store_lacks_totals(a->mta->store))
         f->is_guessed = false;
     return f->u.total.quota;
 }

@@ -189,7 +189,7 @@ static int remove_empty_totals(struct engine_pg *e)
             "  FROM locked GROUP BY mailbox"
             "  HAVING SUM(entries) = 0 AND SUM(unread) = 0 AND SUM(octets) = 0)"};
 
-    if (e->schema_version < SQL_SHARED_TOTALS_SCHEMA) /* Needed beside 0.8. */
+    if (e->schema_version < SQL_SHARED_TOTALS_SCHEMA)
         return X4_OK;
     return pg_run(&e->maintenance.conn, &remove, NULL, NULL);
 }

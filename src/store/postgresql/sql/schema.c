@@ -481,7 +481,7 @@ int pg_recount_if_requested(struct pg_connection *conn)
         "", "WITH request AS (DELETE FROM meta WHERE name = 'recount' RETURNING 1) " CORRECT_TOTALS
             " WHERE EXISTS (TABLE request)"};
 
-    if (*conn->schema_version < SQL_SHARED_TOTALS_SCHEMA) /* Needed beside 0.8. */
+    if (*conn->schema_version < SQL_SHARED_TOTALS_SCHEMA)
         return X4_OK;
     return pg_run(conn, &recount, NULL, NULL);
 }

@@ -38,7 +38,7 @@ int pg_unless_fenced(struct pg_connection *conn, int64_t epoch, int error);
 void pg_find_culprits(struct engine *engine, int error, struct list *from, const struct list *to);
 struct engine *pg_bulk(struct engine *engine);
 
-/* Needed beside 0.8: see store_lacks_totals(). */
+/* See store_lacks_totals(). */
 static inline int64_t pg_checked_size_quota(const struct pg_writer *w, struct store_quota quota)
 {
     return *w->conn.schema_version < SQL_SHARED_TOTALS_SCHEMA ? 0 : quota.octets;
