@@ -90,7 +90,7 @@ static int convert(struct passage *p)
 
 /* ---- the AMQP messages ----------------------------------------------------------------------- */
 
-/* Needed beside 0.8, which may take over the state and cannot read the later outcomes. They need
+/* Needed beside 0.9, which may take over the state and cannot read the later outcomes. They need
  * not be stored, because another attempt finds them again. */
 #define LAST_STORED_OUTCOME MTCU_SWIM_EXPIRED
 
@@ -102,7 +102,7 @@ static void pack_outcome(struct buf *out, const void *outcome)
 static void unpack_outcome(struct cursor *in, void *outcome)
 {
     *(enum mtcu_swim_outcome *)outcome =
-        (enum mtcu_swim_outcome)unpack_number(in, MTCU_SWIM_PASSED, LAST_STORED_OUTCOME);
+        (enum mtcu_swim_outcome)unpack_number(in, MTCU_SWIM_PASSED, MTCU_SWIM_LOOPING);
 }
 
 static const struct outcome_type outcome_type = {sizeof(enum mtcu_swim_outcome), pack_outcome,
