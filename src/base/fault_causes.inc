@@ -136,7 +136,7 @@ CAUSE(FAILED_FILES, "files-failed", EFFECT_NEEDS_REVIEW, "have failed files",
       "List them with x400drop find --state failed. Make sure that the partner lacks a file, then "
       "resend it with x400drop resend, or delete it", SHOW_LOG, NULL, FAULT_INBOUND,
       FAULT_OF_FOLDER)
-/* Needed beside 0.8, whose x400drop reports this. */
+/* This occurs only in the stored reports and health files of release 0.8. */
 CAUSE(BOUNCES_SAVED, "bounces-saved", EFFECT_NEEDS_REVIEW, "have bounces that need a review",
       "Read them, send the files again if necessary, then delete the bounces", SHOW_LOG, NULL,
       FAULT_INBOUND, FAULT_OF_FOLDER)

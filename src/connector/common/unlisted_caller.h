@@ -6,7 +6,7 @@
 
 #include "mta/queue/flows.h"
 
-/* Needed beside 0.8, which finds the address in this failure text: do not reword it. */
+/* The stored notes of release 0.8 have the address only in this text, so do not reword it. */
 #define UNLISTED_CALLER                                                                            \
     "its name and password were right, but remote-hosts did not list its address "
 

@@ -142,7 +142,7 @@ struct instance_report {
     bool is_taken; /* The caller will refuse the report, so the instance must not become current. */
 };
 
-/* `instance` is the member of a report. It is NULL for a service of release 0.8. */
+/* `instance` is the member of a report. It is optional, and may be NULL. */
 bool instance_is_valid(json_t *instance);
 /* Records the report. Returns false after an error reply if another instance is the current one. */
 bool instance_admit(struct gateways *all, const struct instance_report *report,

@@ -260,7 +260,7 @@ static void keep_previous_faults(json_t *report, const json_t *last)
 
 /* Records an agent's report. If another agent serves the mailbox, sends an error reply and returns
  * false, because mail would be split between the agents and partly duplicated. The identifier of
- * the folders is all that release 0.8 reports or stores, but a copy has the same one. */
+ * the folders is all that release 0.8 has stored, but a copy has the same one. */
 static bool accept_agent_report(struct gateways *all, const struct conf_object *mailbox,
                                 json_t *report, struct admin_reply *reply)
 {

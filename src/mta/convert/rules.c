@@ -14,7 +14,7 @@ enum { SECOND_EDITION = 1 << 30 };
 enum {
     SETS_MASK = 0xffff,
     KEEPS_OCTETS = 1 << 27,
-    /* Needed beside 0.8, whose items lack this bit and must be resent with the same octets. */
+    /* The items of release 0.8 lack this bit, and must be resent with the same octets. */
     PRESERVES_TEXT = 1 << 28,
     KEEPS_UNCONVERTIBLE = 1 << 29,
 };

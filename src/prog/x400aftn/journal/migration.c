@@ -195,9 +195,8 @@ int migrate_version_1(struct state *s, struct why *why)
 
 /* ---- version 2, as releases 0.6 and 0.7 wrote it --------------------------------------------- */
 
-/* These rows are recognised by their length, and converted in one transaction. The version is not
- * raised: release 0.8 writes and reads the converted form, and must be able to take over the state
- * of an active/passive pair during a rolling upgrade. */
+/* These rows are recognised by their length, and converted in one transaction. The converted form,
+ * which release 0.8 and later write, has the same version. */
 
 enum { NUMBER_OCTETS = 8 };
 

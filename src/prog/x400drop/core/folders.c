@@ -197,7 +197,7 @@ static int load_identity(struct drop *d)
         return error;
     error = file_load_json(d->context, path, &identity);
     if (error == X4_ENOTFOUND) {
-        /* Needed beside 0.8: without the flag, it takes another client's mail for its own. */
+        /* Without the flag, a migration could take these folders for those of release 0.4. */
         identity = json_pack("{s:s, s:b}", "id", new_id().text, "records-first-listing", true);
         error = file_save_json(d->context, path, identity);
     }
