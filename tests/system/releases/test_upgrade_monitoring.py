@@ -24,6 +24,15 @@ def test_the_shift_report_of_an_earlier_day_is_unchanged(world, release):
     assert not missing(was['shift-report'], monitoring.shift_report(mta, was['shift-report']['period']))
 
 
+@pytest.mark.parametrize('release', recording.releases('monitoring.json'), ids=lambda path: path.name)
+def test_a_stack_keeps_the_default_source_address_of_its_release(world, release):
+    """Partners accept only the addresses that they know, so a change would lock the site out."""
+    mta, _, _ = monitoring.opened(world, release)
+    is_recent = release in recording.releases('monitoring.json', since='0.9.0')
+    stack = mta.ctl('show', monitoring.LONDON.stack)
+    assert stack['connect-from'] == ('public-address' if is_recent else 'system')
+
+
 def test_the_state_is_complete_and_the_statistics_continue(upgraded):
     mta, calendar, was = upgraded
     assert not unintended(missing(was['state'], monitoring.stored_state(mta)))
