@@ -44,6 +44,5 @@ def test_an_older_node_tracks_a_message_without_showing_its_subject(last_release
     sent = new.send(here.user('ann'), [here.user('bob')], 'Needle')
     assert Api(new).get('/v1/track/search', filter='subject:needle')['items']
     for path, params in (('/v1/track', {'mts-id': sent}), ('/v1/track', {}), ('/v1/track/search', {})):
-        # The old node's answer may lack members that today's OpenAPI document requires.
-        for shown in Api(old).exchange('GET', path, None, {}, params).body, Api(new).get(path, **params):
+        for shown in Api(old).get(path, **params), Api(new).get(path, **params):
             assert sent in str(shown) and 'Needle' not in str(shown) and "'=" not in str(shown)

@@ -101,7 +101,6 @@ def change_under_traffic(site, change, outage):
             change(lambda: traffic.wait_flowing(reachable))
         check_version(site.nodes, NEW)
         assert files_and_units(site) == files
-        # The export gains the former defaults, which existing objects keep.
         assert not unintended(missing(objects, site.ctl('export --secrets')))
         traffic.check(unreachable=['Berne'])
         assert 'Berne' in traffic.queued().values()
