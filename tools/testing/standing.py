@@ -29,7 +29,8 @@ class Standing:
 
     def missing_tests(self) -> list[str]:
         """The tests that no stage has run, and that no remaining stage could still run."""
-        if self.remaining(self.required):
+        # The long stages need not be awaited, because their tests are listed.
+        if any(stage not in self.plan.long for stage in self.remaining(self.required)):
             return []
         expected, postponed = set(), set()
         for stage, record in self.saved.items():

@@ -327,6 +327,14 @@ def test_a_test_that_none_of_the_runs_has_run_fails_the_check(repository):
     assert (unsaved.status, unsaved.last_line) == (1, '8 passed, 1 failed')
 
 
+def test_a_test_that_no_stage_will_run_fails_the_check_before_the_long_stages(repository):
+    repository.commit('echo >>alerts/old.c')
+    repository.script('tiers', SCRIPTS['tiers'] + ' forgotten')
+    done = repository.check(*REQUIRED)
+    assert done.status == 1 and ': FAILED.' in done.last_line and 'remaining: month.' in done.last_line
+    assert 'FAILED tests/a.py::forgotten (no stage ran it)\n8 passed, 1 failed' in done.output
+
+
 @pytest.mark.parametrize('stage', ['month', 'bounds'])
 def test_a_listed_test_that_its_long_stage_has_omitted_fails_the_check(repository, stage):
     repository.script(stage, 'echo PASSED another')
