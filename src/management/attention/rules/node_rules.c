@@ -114,10 +114,10 @@ bool node_has_crashed(const struct subject *s, struct finding *f)
         f->headline = TEXT("x400d has failed on %s, and has been restarted", s->name);
     else
         f->headline = TEXT("x400d has failed on %s", s->name);
-    f->text =
-        TEXT("Look for a crash, a lack of memory or a power failure in the logs of %s. If the "
-             "host was reverted to a snapshot, later mail may be missing: see RECOVERY in x400d(8)",
-             s->name);
+    f->text = TEXT("Look for a crash, a lack of memory or a power failure in the logs of %s, then "
+                   "dismiss this alert. If the host was reverted to a snapshot, later mail may be "
+                   "missing: see RECOVERY in x400d(8)",
+                   s->name);
     offer(f, "dismiss", NULL);
     return true;
 }
