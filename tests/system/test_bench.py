@@ -136,7 +136,14 @@ def check_costs_of_sending(result, interface_count):
     costs = [cost for name, costs in result['costs'].items() if name.startswith('send (')
              for cost in costs.values()]
     assert len(costs) == 3 * interface_count
-    assert all(cost['cpu'] > 0 and cost['flushes'] >= 1 for cost in costs)
+    assert all(cost['cpu'] > interfaces.meter.LEAST_CPU and cost['flushes'] >= 1 for cost in costs)
+
+
+def test_a_cost_that_reads_as_zero_can_be_compared():
+    meter = interfaces.meter.Meter({})
+    with meter.timed():
+        pass
+    assert interfaces.report.Ratio.of('nothing', meter.cost, meter.cost).cpu == 1
 
 
 def test_one_of_the_interfaces(monkeypatch):

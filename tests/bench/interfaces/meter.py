@@ -14,6 +14,9 @@ from typing import NamedTuple
 import measure
 
 PATIENCE = 600  # seconds
+# The least CPU time of a block, in seconds. Costs are divisors, and in a virtual machine the kernel can
+# count no time at all for one short request.
+LEAST_CPU = 1e-6
 SOURCE, COUNTERS = pathlib.Path(__file__).with_name('counters.c'), struct.Struct('qq')
 
 
@@ -88,4 +91,5 @@ class Meter:
             end = self.read_at_rest()
         if not until:
             end = end._replace(elapsed=answered)
-        self.cost = self.cost.plus(end.plus(start.times(-1)))
+        block = end.plus(start.times(-1))
+        self.cost = self.cost.plus(block._replace(cpu=max(block.cpu, LEAST_CPU)))
