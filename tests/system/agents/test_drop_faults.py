@@ -190,6 +190,7 @@ def test_removing_a_partner_does_not_resolve_its_failed_files(mta):
 def test_a_full_disk_is_one_alert(mta):
     drop = Drop(mta, 'ann', {name: mta.place.user(name) for name in ('bob', 'cy', 'di')})
     with drop:
+        drop.wait_for_version()
         resource.prlimit(drop.process.pid, resource.RLIMIT_FSIZE, (0, resource.RLIM_INFINITY))
         mta.send('bob', ['ann'])
         with drop.paused():

@@ -6,7 +6,7 @@ import os
 import subprocess
 
 from . import sanitizers
-from .mta import BUILD, HANGS, Daemon
+from .mta import BUILD, HANGS, Daemon, wait_for
 
 X400DROP = BUILD / 'src/prog/x400drop/x400drop'
 FAULTY = str(BUILD / 'tests/system/faulty-steps.so')  # see faulty_steps.c
@@ -65,6 +65,10 @@ class Drop(Daemon):
 
     def __exit__(self, *_):
         self.stop()
+
+    def wait_for_version(self):
+        """x400drop writes this file after its start event, and exits if it cannot."""
+        wait_for((self.folders / '.work/version').exists, 'the version of the records')
 
     def run(self, *options, typed='', **environment):
         """(exit status, all that it has printed)"""

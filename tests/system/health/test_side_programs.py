@@ -155,7 +155,7 @@ class Folders(Watched):
         self.program.prefix, self.program.node = self.prefix, self.program.settings
 
     def start(self):
-        self.program.__enter__()
+        self.program.__enter__().wait_for_version()
 
     def configure(self, changes):
         self.program.configure(**changes)
