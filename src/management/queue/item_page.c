@@ -23,6 +23,9 @@ enum sort { BY_NUMBER, BY_PRIORITY, BY_AGE, BY_SIZE, BY_EXPIRY };
  * each turn of the loop at a few milliseconds. */
 enum { WORK_OF_COLUMNS = 100 };
 
+/* Mail may pass through a busy queue faster than any page can be made. */
+enum { REPETITIONS_MAX = 3 };
+
 struct described {
     const struct rank *rank;
     struct store_item item;
@@ -35,6 +38,7 @@ struct page {
     bool reversed;
     int64_t after;
     size_t total;
+    int repetitions;
     struct rank from;
     struct ranking ranking;
     struct described described[SEARCH_BATCH_WORK / WORK_OF_COLUMNS + 1]; /* in this portion */
@@ -128,10 +132,22 @@ static void print_described(struct search *s)
     forget_described(p);
 }
 
+/* An item is replaced by one with a new number when it is converted, rerouted or returned. If that
+ * has happened to all items since they were ranked, the page must not show an empty queue. */
+static const struct search_pass *repeat_if_all_have_left(struct search *s)
+{
+    struct page *p = page_of(s);
+
+    if (s->task.any || p->ranking.has_more || p->repetitions++ == REPETITIONS_MAX)
+        return NULL;
+    p->total = p->ranking.count = 0;
+    return queue_search_rewind(&p->queue);
+}
+
 static const struct search_pass *begin_page_output(struct queue_search *q)
 {
-    static const struct search_pass showing = {NULL, search_load_stored,
-                                               .collect = print_described};
+    static const struct search_pass showing = {NULL, search_load_stored, .collect = print_described,
+                                               .next = repeat_if_all_have_left};
 
     q->search.stored.part = STORE_PART_HEAD;
     q->search.offer_stored = describe;

@@ -284,25 +284,33 @@ static void index_rules(struct queue_search *q, const struct directory *director
     }
 }
 
-void *queue_search_new(struct control *c, const struct search_source *source,
-                       const struct admin_queue_filter *filter, struct admin_reply *reply)
+const struct search_pass *queue_search_rewind(struct queue_search *q)
 {
     static const struct search_pass walking = {scan_copies,  NULL,    test,           NULL,
                                                copy_portion, collect, go_on_to_unread};
-    struct queue_search *q = search_new(c, source, filter->value[QUEUE_BY_FILTER], reply);
 
-    if (!q)
-        return NULL;
-    q->search.pass = &walking;
     q->search.stored = (struct store_rows_wanted){
         STORE_OF_ITEMS,
         .part = search_uses_contents(&q->search) ? STORE_PART_HEAD : STORE_PART_OBJECT};
     q->search.offer_stored = offer_item;
+    q->scan = (struct mta_item_scan){.each = copy_item, .ctx = q};
+    q->is_scanned = false;
+    buf_reset(&q->unread);
+    memset(q->by_place, 0, sizeof(q->by_place));
+    return &walking;
+}
+
+void *queue_search_new(struct control *c, const struct search_source *source,
+                       const struct admin_queue_filter *filter, struct admin_reply *reply)
+{
+    struct queue_search *q = search_new(c, source, filter->value[QUEUE_BY_FILTER], reply);
+
+    if (!q)
+        return NULL;
     q->connector =
         search_copy(&q->search, filter->value[QUEUE_BY_CONNECTOR], &q->search.task.arena);
     q->state = search_copy(&q->search, api_item_state(filter->value[QUEUE_BY_STATE]),
                            &q->search.task.arena);
-    q->scan = (struct mta_item_scan){.each = copy_item, .ctx = q};
     q->connectors = task_keep(q, json_object());
     if (search_uses(&q->search, RULE))
         index_rules(q, mta_directory(control_mta(c)));
@@ -311,6 +319,7 @@ void *queue_search_new(struct control *c, const struct search_source *source,
     arena_init(&q->texts, CONTROL_ARENA);
     for (size_t field = REASON; queue_fields[field].name && !q->cache; field++)
         q->cache = search_uses(&q->search, field) ? queue_cache_hold(c) : NULL;
+    q->search.pass = queue_search_rewind(q);
     return q;
 }
 

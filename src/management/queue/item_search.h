@@ -59,6 +59,8 @@ extern const struct filter_field queue_fields[];
 void *queue_search_new(struct control *c, const struct search_source *source,
                        const struct admin_queue_filter *filter, struct admin_reply *reply);
 void queue_search_clear(struct search *s);
+/* Returns the first pass, for a search that has ended and is to visit all items once more. */
+const struct search_pass *queue_search_rewind(struct queue_search *q);
 /* Returns true if the filter has a term that only mail held by a rule can match. */
 bool queue_search_names_rule(const struct search *s);
 

@@ -292,8 +292,8 @@ class Mta(Daemon):
                         f'{count} reports for {user} at {self.place.name}', seconds)
 
     def queue(self):
-        """A page lacks the items that have gone while it was made, and their successors: a report may be
-        in the place of a message. So one that is empty only for that is asked for again."""
+        """Mail may pass through the queue faster than x400d can make a page. A page that is empty only for
+        that reason is requested again."""
         def page():
             got = self.look('/v1/queue', 'queue', 'list')
             return got if got['items'] or not got['total'] else None

@@ -104,7 +104,7 @@ def test_its_mail_arrives_once(upgraded, world):
     mta.ctl('queue', 'release', '--now', *held)
     mta.ctl('connector', 'open', 'to paris')
     sent = was['sent']
-    wait_for(lambda: not mta.ctl('queue', 'list', '--connector', 'to paris')['items'], 'all has left')
+    wait_for(lambda: not mta.ctl('queue', 'list', '--connector', 'to paris')['total'], 'all has left')
     assert ids(paris.messages('carl')) == sorted(sent[name] for name in ('ready', 'large', 'held'))
     assert ids(paris.messages('dora')) == sorted(sent[name] for name in ('ready', 'listed') if name in sent)
     assert len(paris.reports('carl')) == 1

@@ -6,6 +6,7 @@
 
 #include "api/spec/rights.h"
 #include "ask.h"
+#include "base/json.h"
 #include "base/limits.h"
 #include "internet/mixer/address/message_id.h"
 #include "ipm/write/write.h"
@@ -521,6 +522,38 @@ static void an_item_leaves_while_it_is_tested(void **state)
     assert_int_equal(json_array_size(json_object_get(ask_await(b), "items")), 0);
 }
 
+static void an_item_that_is_replaced_does_not_leave_an_empty_page(void **state)
+{
+    const struct letter letter = {.originator = BOB, .recipients = {EVA}};
+    const struct mta_item *item;
+    const json_t *items;
+
+    (void)state;
+    assert_int_equal(bench_receive(b, TO_PARIS, bench_foreign(b, &letter, SLICE_LIT("content"))),
+                     0);
+    item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
+    assert_int_equal(mta_return(b->mta, cached(b->mta, item->id), MTS_UNABLE_TO_TRANSFER, -1,
+                                (struct mta_done){.fn = NULL}),
+                     0);
+    ask_with(control_queue, c, json_object(), 0); /* before the commit */
+    items = json_object_get(ask_await(b), "items");
+    assert_int_equal(json_array_size(items), 1);
+    assert_string_equal(x4_json_text(json_array_get(items, 0), "kind"), "report");
+    assert_int_equal(x4_json_int(ask_await(b), "total"), 1);
+    assert_int_equal(x4_json_int(json_object_get(ask_await(b), "counts"), "ready"), 1);
+    assert_int_equal(x4_json_int(json_object_get(ask_await(b), "counts"), "sending"), 0);
+}
+
+static void a_page_ends_although_its_items_always_leave(void **state)
+{
+    (void)state;
+    bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("content"));
+    deleted_entry = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL)->id;
+    assert_int_equal(found(QUEUE, ""), 0);
+    assert_int_equal(x4_json_int(ask_await(b), "total"), 1);
+    assert_int_equal(loads, 4);
+}
+
 static void a_page_is_loaded_at_once(void **state)
 {
     (void)state;
@@ -680,6 +713,8 @@ int main(void)
         T(thousands_of_recipients),
         T(a_message_to_thousands_is_on_one_page_only),
         T(an_item_leaves_while_it_is_tested),
+        T(an_item_that_is_replaced_does_not_leave_an_empty_page),
+        T(a_page_ends_although_its_items_always_leave),
         T(a_page_is_loaded_at_once),
         T(a_page_scans_no_rows_for_later_pages),
         T(the_archive_reads_a_message_once_for_all_its_entries),
