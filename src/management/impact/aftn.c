@@ -8,7 +8,7 @@
 #include "conf/directory/index/served.h"
 #include "conf/directory/index/swim.h"
 #include "conf/schema/dn.h"
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 
 /* The tables at one time, before and after the change. */
 struct takeover {

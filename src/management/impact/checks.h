@@ -156,11 +156,6 @@ enum impact_kind impact_judge_station(struct impact *h, const struct conf_object
 /* Returns true if the address has an AFTN address before or after the change. */
 bool impact_is_station(struct impact *h, const struct or_address *address);
 
-/* partner_mail.c */
-/* Checks a new recipient in an attribute. `local` is the object that it names, or NULL. */
-void impact_check_partner_mail(struct impact *h, const struct impact_value *value,
-                               const struct conf_object *local);
-
 /* A check is called for each object that differs; before or after is NULL if it is added or
  * removed. */
 typedef void impact_check_fn(struct impact *h, const struct conf_object *before,
@@ -185,6 +180,3 @@ void impact_check_control_positions(struct impact *h);
 void impact_check_users_hosts(struct impact *h);
 void impact_check_site_space(struct impact *h);
 void impact_check_references(struct impact *h, const struct conf_diff *changes);
-void impact_preview_rules(struct impact *h);
-/* This comes first, so that the other checks need not repeat its findings. */
-void impact_check_deliveries(struct impact *h, const struct conf_diff *changes);

@@ -5,7 +5,9 @@
 #include "base/limits.h"
 #include "conf/schema/dn.h"
 #include "conf/sheet/sheet.h"
-#include "management/impact/route_diff.h"
+#include "management/impact/delivery/delivery_diff.h"
+#include "management/impact/routes/route_diff.h"
+#include "management/impact/rules/rule_preview.h"
 
 #include <stdlib.h>
 

@@ -4,7 +4,8 @@
  * notices these if an address gets no mail at all. */
 #include "conf/directory/index/dependents.h"
 #include "conf/schema/normal_form.h"
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
+#include "management/impact/rules/rule_preview.h"
 #include "mta/config/lists.h"
 
 #include <stdlib.h>

@@ -3,7 +3,7 @@
  * A rename rewrites the references by name, and a leave removes them. But an address in a rule or
  * a sender restriction is only a pattern, which silently ceases to match. This file also checks for
  * the mail that a deleted rule leaves behind. */
-#include "management/impact/rule_preview.h"
+#include "management/impact/rules/rule_preview.h"
 
 #include "conf/directory/index/parties.h"
 #include "mta/core/node.h"

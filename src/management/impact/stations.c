@@ -4,7 +4,7 @@
  * when one of our own stations moves to a mailbox. A list, however, is often meant to copy the
  * station's mail, which it cannot do: a member with that address is the list itself. */
 #include "conf/schema/dn.h"
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 #include "route/samples.h"
 
 struct takeover {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses the senders and recipients with which a rule is tried (rule_preview.h): an example for
  * each value of the condition, and a sample of the site's mailboxes, lists and connectors. */
-#include "management/impact/rule_preview.h"
+#include "management/impact/rules/rule_preview.h"
 
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/served.h"

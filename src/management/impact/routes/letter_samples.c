@@ -4,7 +4,7 @@
  * The AFTN prefix of a route does not determine an O/R address. It may span several domains, and in
  * a CAAS domain only the locations in its table can be mapped. The prefix is therefore combined
  * with each matching row of the address tables, and one address of each organization is sampled. */
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Puts the terms of a rule's condition into words, and finds a size, priority, content type and
  * label that they accept (rule_preview.h). */
-#include "management/impact/rule_preview.h"
+#include "management/impact/rules/rule_preview.h"
 
 #include "base/size_text.h"
 #include "base/units.h"

@@ -3,7 +3,7 @@
  * such an alias goes to the gateway if its O/R address has no other route
  * (mta/routing/synced_aliases.h). Adding or removing an alias therefore changes a route, and any
  * other route that matches the address diverts the person's mail. */
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 
 #include "conf/directory/index/gateway.h"
 #include "conf/schema/dn.h"

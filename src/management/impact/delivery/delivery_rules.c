@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides whether a rule's condition says whose mail the rule takes. The delivery diff
  * (delivery_diff.h) treats the effect of such a rule as intended. */
-#include "management/impact/delivery_diff.h"
+#include "management/impact/delivery/delivery_diff.h"
 
 /* An address pattern such as *@*.* may be as wide as a plain *, so it names nobody. A pattern for
  * the names of mailboxes or connectors does, unless it is just that *. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns the findings of the delivery diff (delivery_diff.h) into one warning for each cause. */
-#include "management/impact/delivery_diff.h"
+#include "management/impact/delivery/delivery_diff.h"
 
 #include "conf/schema/dn.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes the differences of the routing diff in sentences, and collects them as JSON
  * (route_diff.h). */
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 
 #include "base/units.h"
 #include "conf/schema/dn.h"

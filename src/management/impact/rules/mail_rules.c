@@ -4,7 +4,7 @@
  * The terms of a condition are independent of each other, so not every pair of a sender and a
  * recipient is needed. Each sender is tried with a few recipients, and each recipient with a few
  * senders. */
-#include "management/impact/rule_preview.h"
+#include "management/impact/rules/rule_preview.h"
 
 #include "mta/config/lists.h"
 

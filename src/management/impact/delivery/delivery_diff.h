@@ -11,7 +11,7 @@
  * As in the routing diff, a poor sample can omit a loss, but cannot show a wrong one. */
 #pragma once
 
-#include "management/impact/rule_preview.h"
+#include "management/impact/rules/rule_preview.h"
 
 /* The objects that represent the senders. A rule or restriction may exempt one of the mailboxes. */
 enum { DELIVERY_MAILBOXES = 2, DELIVERY_CONNECTORS = 8, DELIVERY_GATEWAYS = 4 };
@@ -83,6 +83,9 @@ static inline const char *delivery_text(struct delivery_diff *d, const char *tex
 }
 
 #define TEXT(d, ...) delivery_text(d, arena_printf(&(d)->scratch, __VA_ARGS__))
+
+/* Runs the diff. This comes first, so that the other checks need not repeat its findings. */
+void impact_check_deliveries(struct impact *h, const struct conf_diff *changes);
 
 /* Returns true if the condition names the people whose mail the rule takes from this sender. */
 bool delivery_rule_is_aimed(const struct delivery_sender *sender, const struct conf_rule *rule);

@@ -3,7 +3,7 @@
  * a connector relayed now bounces or stays queued, mail moves to another partner or to a higher
  * cost, mail loses its last backup route, mail that a connector rejects is sent by another route,
  * or encrypted mail gets a route without TLS. Operators normally intend all other differences. */
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 
 #include "base/words.h"
 #include "conf/schema/dn.h"

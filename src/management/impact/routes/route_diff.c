@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Routes a sample address before and after the change, and adds a line to the routing diff for each
  * kind of message whose route or backup route differs (route_diff.h). */
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 
 #include "base/hash.h"
 #include "base/units.h"

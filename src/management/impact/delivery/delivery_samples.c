@@ -2,7 +2,7 @@
 /* Chooses the senders and addresses of the delivery diff (delivery_diff.h). A changed recipient or
  * alias is tried with its own addresses, and a changed rule with the recipients that it selects.
  * Any other object may affect everybody, so its change is tried with a sample of the whole site. */
-#include "management/impact/delivery_diff.h"
+#include "management/impact/delivery/delivery_diff.h"
 
 #include "base/words.h"
 #include "conf/directory/index/address_index.h"

@@ -2,12 +2,12 @@
 /* Warns if a rule probably does not do what its author meant (rule_preview.h). A sample can miss
  * the mail that a rule is for, so "never matches" is reported only if the samples cover every case.
  */
-#include "management/impact/rule_preview.h"
+#include "management/impact/rules/rule_preview.h"
 
 #include "conf/directory/index/gateway.h"
 #include "conf/directory/index/served.h"
 #include "management/common/forecast_text.h"
-#include "management/impact/delivery_diff.h"
+#include "management/impact/delivery/delivery_diff.h"
 #include "text/ascii_text.h"
 
 enum { TINY_SIZE = 100 }; /* Hardly any content is this short. */

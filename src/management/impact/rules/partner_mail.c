@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks that mail from partners can reach a new forwarding recipient, list member or other target.
  * Such mail keeps its originator, so a restriction may stop it although a local test succeeds. */
-#include "management/impact/rule_preview.h"
+#include "management/impact/rules/rule_preview.h"
 
 #include "base/words.h"
 #include "conf/directory/sample.h"

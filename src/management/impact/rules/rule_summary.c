@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes whose mail a rule has affected among the samples (rule_preview.h). */
-#include "management/impact/rule_preview.h"
+#include "management/impact/rules/rule_preview.h"
 
 #include "management/common/forecast_text.h"
 

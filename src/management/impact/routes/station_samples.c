@@ -4,7 +4,7 @@
  * Elsewhere, an address space is represented by a made-up name. In an AMHS domain that would
  * mislead, because its mail is for AFTN stations, to which AFTN routes apply as well. The examples
  * therefore come from the address tables, and from the addresses that the configuration names. */
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 
 #include "base/units.h"
 #include "conf/schema/normal_form.h"

@@ -13,7 +13,7 @@
 #pragma once
 
 #include "conf/directory/rules/condition.h"
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 #include "mta/forecast/forecast.h"
 
 enum {
@@ -143,7 +143,14 @@ void rule_warn_of_results(struct rule_trial *t);
 /* Warns if a changed recipient or alias gives an unchanged condition another meaning. */
 void rule_warn_of_new_meaning(struct rule_trial *t, const struct conf_rule *before);
 
+/* mail_rules.c */
+/* Called once, after all changed objects have been checked. */
+void impact_preview_rules(struct impact *h);
+
 /* partner_mail.c */
+/* Checks a new recipient in an attribute. `local` is the object that it names, or NULL. */
+void impact_check_partner_mail(struct impact *h, const struct impact_value *value,
+                               const struct conf_object *local);
 /* Returns the fix for mail that fails when it is passed on, in h->arena. Returns NULL if the
  * failure has nothing to do with the sender. */
 const char *partner_find_fix(struct impact *h, const struct mta_forecast_end *end);

@@ -3,7 +3,7 @@
  * address spaces of connectors that differ, the units in which the first local address appears or
  * the last one disappears, and the local addresses themselves. A change that affects none of these
  * costs one pass over the connectors, and no route lookups. */
-#include "management/impact/route_diff.h"
+#include "management/impact/routes/route_diff.h"
 
 #include "conf/directory/index/address_index.h"
 #include "conf/schema/dn.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Follows the mail for a sample address before and after the change, and finds out if it no longer
  * arrives, or goes to somebody else (delivery_diff.h). */
-#include "management/impact/delivery_diff.h"
+#include "management/impact/delivery/delivery_diff.h"
 
 #include "conf/directory/index/gateway.h"
 #include "management/common/forecast_text.h"
