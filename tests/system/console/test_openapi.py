@@ -64,6 +64,14 @@ def test_the_full_document(consoles):
         assert 'Range' in parameter_names(operation, 'header') or 'Range' not in operation['summary'], path
 
 
+def test_the_harness_notices_an_answer_that_is_not_as_described(consoles):
+    api = Api(consoles().mta)
+    answer = api.ask('GET', '/v1/queue')
+    answer.body['items'].append({'undescribed': 1})
+    with pytest.raises(AssertionError, match=r"not as described: \['items', 0"):
+        api.check('GET', '/v1/queue', answer)
+
+
 @pytest.mark.needs('generator')
 def test_a_generated_client_administers_the_mta(consoles, tmp_path):
     console = consoles()

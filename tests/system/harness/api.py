@@ -24,7 +24,7 @@ def strict(schema):
 
 class Api:
     """Keyword arguments are parameters of the query: dry_run=1 is ?dry-run=1."""
-    document = None
+    document = validator = None
 
     def __init__(self, mta, person=None):
         self.socket = str(mta.socket)
@@ -67,6 +67,9 @@ class Api:
         pattern = re.sub(r'/\d+(?=/|$)', '/{id}', re.sub(r'(/[^/=]*=[^/]*)+', '{dn}', path))
         [operation] = [o for m, p, o in self.operations() if (m, p) == (method, pattern)]
         media = operation['responses'][str(answer.status)]['content'].get('application/json', {})
-        schema = {'allOf': [media.get('schema', {})], 'components': Api.document['components']}
-        wrong = jsonschema.exceptions.best_match(jsonschema.Draft4Validator(schema).iter_errors(answer.body))
+        # A new validator would search all components before it follows its first reference.
+        if not Api.validator:
+            Api.validator = jsonschema.Draft4Validator({'components': Api.document['components']})
+        errors = Api.validator.evolve(schema=media.get('schema', {})).iter_errors(answer.body)
+        wrong = jsonschema.exceptions.best_match(errors)
         assert not wrong, f'{method} {path} is not as described: {list(wrong.absolute_path)}: {wrong.message}'
