@@ -8,7 +8,9 @@ import json
 import subprocess
 import threading
 
-from .mta import HANGS
+from .mta import HANGS, memory_kib
+
+LARGEST_KIB = 300 << 10  # It keeps memory of every file that it has read, up to several GB in one test run.
 
 
 class Sharkd:
@@ -16,8 +18,15 @@ class Sharkd:
         self.process = subprocess.Popen(['sharkd', '-'], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                         stderr=subprocess.DEVNULL, text=True)
         self.requests = itertools.count(1)
-        atexit.register(self.process.communicate)  # it ends with its input
+        atexit.register(self.stop)
         self.ask('setconf', name='tpkt.tcp.port', value='1-65535')
+
+    def stop(self):
+        """The next test gets another."""
+        atexit.unregister(self.stop)
+        shared.cache_clear()
+        self.process.kill()
+        self.process.wait()
 
     def ask(self, method, **params):
         request = {'jsonrpc': '2.0', 'id': next(self.requests), 'method': method, 'params': params}
@@ -27,7 +36,7 @@ class Sharkd:
             print(json.dumps(request), file=self.process.stdin, flush=True)
             answer = json.loads(next(line for line in self.process.stdout if line.strip()))
         except BaseException:
-            shared.cache_clear()  # the next test gets another
+            self.stop()
             raise
         finally:
             watchdog.cancel()
@@ -39,7 +48,10 @@ class Sharkd:
         assert self.ask('load', file=str(path)) == {'status': 'OK'}
         # It remembers which frames passed a filter by the filter's text, even for another file.
         unique = f'({display_filter}) and frame.number != {2 ** 31 + next(self.requests)}'
-        return [frame['num'] for frame in self.ask('frames', filter=unique, column0='frame.number:0')]
+        found = self.ask('frames', filter=unique, column0='frame.number:0')
+        if memory_kib(self.process.pid) > LARGEST_KIB:
+            self.stop()
+        return [frame['num'] for frame in found]
 
 
 @functools.cache
