@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Fills the store of an MTA, of either engine, with something of every kind, and opens it again."""
+import atexit
 import contextlib
+import functools
 import hashlib
 import json
 import types
@@ -42,17 +44,25 @@ def use_database(mta, server):
     return use_store(mta, f'postgresql://x400d:{postgresql.PASSWORD}@/x400d?host={server.data}')
 
 
+@functools.cache
+def template(parent):
+    """Making it takes longer than most tests, so it is kept until this process ends."""
+    stack = contextlib.ExitStack()
+    original = stack.enter_context(postgresql.template(parent))
+    atexit.register(stack.close)
+    with open(original / 'pg_hba.conf', 'a') as access:
+        access.write('local all x400d scram-sha-256\nlocal replication postgres trust\n')
+    return original
+
+
 @contextlib.contextmanager
 def database(log, parent=None):
     """A private server with an empty database, on a Unix socket only."""
-    with postgresql.template(parent) as original:
-        with open(original / 'pg_hba.conf', 'a') as access:
-            access.write('local all x400d scram-sha-256\nlocal replication postgres trust\n')
-        server = postgresql.Server(original, log, [], listen_addresses='', fsync='off')
-        try:
-            yield server.start()
-        finally:
-            server.remove()
+    server = postgresql.Server(template(parent), log, [], listen_addresses='', fsync='off')
+    try:
+        yield server.start()
+    finally:
+        server.remove()
 
 
 def restore(server, dump):
