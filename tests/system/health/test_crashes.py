@@ -42,6 +42,7 @@ def test_a_crash_is_notified_and_a_restart_is_not(mta, hook):
         assert notified(hook, count) == count * [('crashed:node-a', 'open')]
     status, said = mta.run('health')[:2]
     assert status == 1 and 'x400d has failed on node-a, and has been restarted' in said
+    assert 'dismiss this alert' in Api(mta).get('/v1/attention')[0]['text']
     mta.ctl('dismiss', 'crashed:node-a')
     assert notified(hook, 3)[2:] == [('crashed:node-a', 'ended')]
     assert mta.run('health')[0] == 0
