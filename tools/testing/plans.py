@@ -213,7 +213,7 @@ def ci(last_expected_tier: str = 'ci') -> Plan:
     readme.reading(*USER_DOCUMENTS, *C_TESTS, *TIERS.pytest_files('quick'))
 
     return Plan(OPTIMISED, [
-        [[optimised, inventory, asan, old_daemon], [lint]],
+        [[optimised, inventory, asan], [lint, old_daemon]],
         [[system, unit, decoders], [services], [site, cluster, browser, ratchet]],
         [[readme]]])
 
