@@ -23,7 +23,7 @@ enum sort { BY_NUMBER, BY_PRIORITY, BY_AGE, BY_SIZE, BY_EXPIRY };
  * each turn of the loop at a few milliseconds. */
 enum { WORK_OF_COLUMNS = 100 };
 
-/* Mail may pass through a busy queue faster than any page can be made. */
+/* Mail may pass through a busy queue faster than a page can be built. */
 enum { REPETITIONS_MAX = 3 };
 
 struct described {
@@ -132,15 +132,16 @@ static void print_described(struct search *s)
     forget_described(p);
 }
 
-/* An item is replaced by one with a new number when it is converted, rerouted or returned. If that
+/* An item is replaced by one with a new number when it is converted, rerouted or bounced. If that
  * has happened to all items since they were ranked, the page must not show an empty queue. */
 static const struct search_pass *repeat_if_all_have_left(struct search *s)
 {
     struct page *p = page_of(s);
 
-    if (s->task.any || p->ranking.has_more || p->repetitions++ == REPETITIONS_MAX)
+    if (s->task.any || p->repetitions++ == REPETITIONS_MAX)
         return NULL;
     p->total = p->ranking.count = 0;
+    p->ranking.has_more = false;
     return queue_search_rewind(&p->queue);
 }
 

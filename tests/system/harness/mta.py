@@ -292,7 +292,7 @@ class Mta(Daemon):
                         f'{count} reports for {user} at {self.place.name}', seconds)
 
     def queue(self):
-        """Mail may pass through the queue faster than x400d can make a page. A page that is empty only for
+        """Mail may pass through the queue faster than x400d can build a page. A page that is empty only for
         that reason is requested again."""
         def page():
             got = self.look('/v1/queue', 'queue', 'list')

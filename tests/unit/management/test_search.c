@@ -544,6 +544,21 @@ static void an_item_that_is_replaced_does_not_leave_an_empty_page(void **state)
     assert_int_equal(x4_json_int(json_object_get(ask_await(b), "counts"), "sending"), 0);
 }
 
+static void a_page_whose_items_have_left_shows_the_next_ones(void **state)
+{
+    const struct mta_item *item;
+
+    (void)state;
+    for (int i = 0; i < 2; i++)
+        bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("content"));
+    item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
+    assert_int_equal(mta_delete(b->mta, cached(b->mta, item->id), (struct mta_done){.fn = NULL}),
+                     0);
+    ask_with(control_queue, c, json_pack("{s:i}", "limit", 1), 0); /* before the commit */
+    assert_int_equal(json_array_size(json_object_get(ask_await(b), "items")), 1);
+    assert_true(json_is_null(json_object_get(ask_await(b), "next")));
+}
+
 static void a_page_ends_although_its_items_always_leave(void **state)
 {
     (void)state;
@@ -714,6 +729,7 @@ int main(void)
         T(a_message_to_thousands_is_on_one_page_only),
         T(an_item_leaves_while_it_is_tested),
         T(an_item_that_is_replaced_does_not_leave_an_empty_page),
+        T(a_page_whose_items_have_left_shows_the_next_ones),
         T(a_page_ends_although_its_items_always_leave),
         T(a_page_is_loaded_at_once),
         T(a_page_scans_no_rows_for_later_pages),

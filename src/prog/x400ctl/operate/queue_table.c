@@ -58,6 +58,12 @@ static void table_add_waiting(struct table *table, const json_t *item, const cha
     buf_free(&text);
 }
 
+/* On a busy MTA, all items that were counted may have left before their rows were read. */
+static const char *empty_text(long long total)
+{
+    return total ? "the queue is changing too quickly to be listed" : "the queue is empty";
+}
+
 static void show_for_scripts(const json_t *items, long long total)
 {
 #define COLUMN(name, value, title, cell) {name, title, cell},
@@ -67,7 +73,7 @@ static void show_for_scripts(const json_t *items, long long total)
         {NULL}};
 #undef COLUMN
 
-    show_list(items, columns, "the queue is empty");
+    show_list(items, columns, empty_text(total));
     /* Scripts rely on this line. Everyone also gets the notice on standard error. */
     if (total > (long long)json_array_size(items))
         printf("(%zu of %lld; more with --limit)\n", json_array_size(items), total);
@@ -130,7 +136,7 @@ static bool has_priorities(const json_t *items)
     return false;
 }
 
-static void show_for_people(const json_t *items)
+static void show_for_people(const json_t *items, long long total)
 {
     const int width = output_width() ? output_width() : DETAILED_WIDTH;
     const struct column columns[] = {
@@ -145,15 +151,16 @@ static void show_for_people(const json_t *items)
         {"waits-for", width >= ONE_LINE_WIDTH ? "*REASON" : "+REASON", add_reason},
         {NULL}};
 
-    show_list(items, columns, "the queue is empty");
+    show_list(items, columns, empty_text(total));
 }
 
 void show_queue(const json_t *page)
 {
     const json_t *items = json_object_get(page, "items");
+    const long long total = x4_json_int(page, "total");
 
     if (output_is_for_people())
-        show_for_people(items);
+        show_for_people(items, total);
     else
-        show_for_scripts(items, x4_json_int(page, "total"));
+        show_for_scripts(items, total);
 }
