@@ -44,25 +44,32 @@ def use_database(mta, server):
     return use_store(mta, f'postgresql://x400d:{postgresql.PASSWORD}@/x400d?host={server.data}')
 
 
-@functools.cache
+@contextlib.contextmanager
 def template(parent):
-    """Making it takes longer than most tests, so it is kept until this process ends."""
+    with postgresql.template(parent) as original:
+        with open(original / 'pg_hba.conf', 'a') as access:
+            access.write('local all x400d scram-sha-256\nlocal replication postgres trust\n')
+        yield original
+
+
+@functools.cache
+def shared_template():
+    """initdb takes longer than most tests, so its result is kept until this process ends."""
     stack = contextlib.ExitStack()
-    original = stack.enter_context(postgresql.template(parent))
+    original = stack.enter_context(template(None))
     atexit.register(stack.close)
-    with open(original / 'pg_hba.conf', 'a') as access:
-        access.write('local all x400d scram-sha-256\nlocal replication postgres trust\n')
     return original
 
 
 @contextlib.contextmanager
 def database(log, parent=None):
     """A private server with an empty database, on a Unix socket only."""
-    server = postgresql.Server(template(parent), log, [], listen_addresses='', fsync='off')
-    try:
-        yield server.start()
-    finally:
-        server.remove()
+    with template(parent) if parent else contextlib.nullcontext(shared_template()) as original:
+        server = postgresql.Server(original, log, [], listen_addresses='', fsync='off')
+        try:
+            yield server.start()
+        finally:
+            server.remove()
 
 
 def restore(server, dump):

@@ -10,7 +10,7 @@ import threading
 
 from .mta import HANGS, memory_kib
 
-LARGEST_KIB = 300 << 10  # It keeps memory of every file that it has read, up to several GB in one test run.
+LARGEST_KIB = 300 << 10  # sharkd grows with every file that it reads, to several GB in one test run.
 
 
 class Sharkd:
@@ -22,7 +22,7 @@ class Sharkd:
         self.ask('setconf', name='tpkt.tcp.port', value='1-65535')
 
     def stop(self):
-        """The next test gets another."""
+        """The next test starts a new sharkd."""
         atexit.unregister(self.stop)
         shared.cache_clear()
         self.process.kill()
