@@ -18,7 +18,7 @@ import signal
 import socket
 import subprocess
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 import configuration_changes
@@ -41,11 +41,15 @@ PEOPLE, TRACKED, STORED, TEXT_LINES = 5000, 1000, 1000, 3000  # of the site that
 CONNECTORS = 500  # while a mailbox is changed
 ALIASES = 3000
 MEMBERS, TO_LIST, PENDING = 100, 10, 500  # of the site with a list
+# Whether a write splits a page of the store is a matter of chance, and adds about 5% to a small job.
+# Such a job is therefore counted as the mean of many runs.
+RUNS = 30
 PORTION = 32 * KIB
 # Callgrind would count "rep movsb" once for each octet, and copies would then outweigh all else.
 TUNABLES = ':'.join(f'glibc.cpu.x86_rep_{name}_threshold={measure.GIB}' for name in ('movsb', 'stosb'))
 
-Jobs = dict[str, tuple[Callable[[str], object], str, str]]
+Job = Callable[[str], object]
+Jobs = dict[str, tuple[Job, Sequence[str]]]
 
 
 class Counted:
@@ -79,6 +83,16 @@ class Counted:
         if name:
             shutil.copy(profile, self.build / f'callgrind.{name}')
         return int(total[1])
+
+    def count_job(self, name: str, job: Job, arguments: Sequence[str]) -> int:
+        """The mean of the job's runs. The first run prepares statements, and is not counted."""
+        first, *counted = arguments
+        job(first)
+        self.count()
+        for argument in counted:
+            job(argument)
+            wait_asleep(self.relay.pid)
+        return self.count(name) // len(counted)
 
     def join(self, listener: socket.socket, caller: Any, called: Any) -> None:
         near = listener.accept()[0]
@@ -122,6 +136,11 @@ class Counted:
             raise RuntimeError(f'x400load: {source.communicate()[0]!r}')
 
 
+def numbered(pattern: str, first: int = 1) -> list[str]:
+    """A different argument for each run of a job."""
+    return [pattern.format(number) for number in range(first, first + 1 + RUNS)]
+
+
 def count_relaying(daemon: Counted) -> Iterator[tuple[str, int]]:
     relay = daemon.relay
     wait_asleep(relay.pid)
@@ -153,10 +172,8 @@ def count_change(daemon: Counted) -> int:
     objects = configuration_changes.objects(mta.place, 'connectors', CONNECTORS)
     objects |= gateway.gateway_objects(mta.place, site.Place('gate'))
     mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
-    mta.ctl('set', mta.place.mailbox('bob'), 'quota=8000')
-    daemon.count()
-    mta.ctl('set', mta.place.mailbox('bob'), 'quota=9000')
-    return daemon.count('change')
+    return daemon.count_job('change', lambda setting: mta.ctl('set', mta.place.mailbox('bob'), setting),
+                            numbered('quota={}', 8000))
 
 
 def count_alias(daemon: Counted) -> int:
@@ -167,23 +184,17 @@ def count_alias(daemon: Counted) -> int:
                {'internet-address': f'a{n}@{gateway.DOMAIN}', 'or-address': user(f'a{n}')}
                for n in range(ALIASES)}
     mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
-    mta.ctl('add', 'alias', f'first@{gateway.DOMAIN}', user('first'))
-    daemon.count()
-    mta.ctl('add', 'alias', f'second@{gateway.DOMAIN}', user('second'))
-    return daemon.count('alias')
+    return daemon.count_job(
+        'alias', lambda who: mta.ctl('add', 'alias', f'{who}@{gateway.DOMAIN}', user(who)), numbered('new{}'))
 
 
 def count_jobs(relay: x400.Relay, build: pathlib.Path, jobs: Jobs) -> Iterator[tuple[str, int]]:
-    """Each job runs with its first argument to prepare its statements, and is counted with its second."""
     from harness.mta import wait_for
     with contextlib.ExitStack() as stack:
         daemon = Counted(relay, build, stack)
         wait_for(relay.mta.answers, 'x400d answers', x400.TIMEOUT, every=0.2)
-        for name, (job, first, counted) in jobs.items():
-            job(first)
-            daemon.count()
-            job(counted)
-            yield name, daemon.count(name)
+        for name, (job, arguments) in jobs.items():
+            yield name, daemon.count_job(name, job, arguments)
 
 
 def count_used_site(relay: x400.Relay, build: pathlib.Path) -> Iterator[tuple[str, int]]:
@@ -201,12 +212,13 @@ def count_used_site(relay: x400.Relay, build: pathlib.Path) -> Iterator[tuple[st
         mta.ctl('set', here.server, 'default-size-quota=2G')
         mta.stop()
     jobs: Jobs = {
-        'quota': (lambda to: relay.load(*relay.sending(1), '--recipient', here.user(to)), 'ann', 'bob'),
-        'display-name': (lambda to: mta.send('ann', [to]), 'Pat Clerk1', 'Pat Clerk2'),
-        'leave': (lambda who: mta.ctl('leave', who, '--keep-mail'), 'user3', 'user4'),
+        'quota': (lambda to: relay.load(*relay.sending(1), '--recipient', here.user(to)),
+                  ['ann'] + RUNS * ['bob']),
+        'display-name': (lambda to: mta.send('ann', [to]), numbered('Pat Clerk{}')),
+        'leave': (lambda who: mta.ctl('leave', who, '--keep-mail'), numbered('user{}', 100)),
         'tracking-search': (lambda term: search.search(relay, '/v1/track/search', term),
-                            'subject:urgently', 'Zimmer'),
-        'eml': (lambda entry: mta.look(f'/v1/mailboxes{here.mailbox("ann")}/{entry}/eml'), short, long)}
+                            ['subject:urgently', 'Zimmer']),
+        'eml': (lambda entry: mta.look(f'/v1/mailboxes{here.mailbox("ann")}/{entry}/eml'), [short, long])}
     yield from count_jobs(relay, build, jobs)
 
 
@@ -231,9 +243,9 @@ def count_site_with_list(relay: x400.Relay, build: pathlib.Path) -> Iterator[tup
         send(relay.side.user('bob'), PENDING)
         mta.ctl('set', here.server, 'default-size-quota=2G')
         mta.stop()
-    yield from count_jobs(relay, build, {'outcome-search': (track, 'outcome:bounced', 'outcome:pending'),
-                                         'connector-search': (track, 'Zimmer', 'connector:side'),
-                                         'list-quota': (send, here.user('team'), here.user('team'))})
+    yield from count_jobs(relay, build, {'outcome-search': (track, ['outcome:bounced', 'outcome:pending']),
+                                         'connector-search': (track, ['Zimmer', 'connector:side']),
+                                         'list-quota': (send, 2 * [here.user('team')])})
 
 
 def count_all(build: pathlib.Path, clients: pathlib.Path, scratch: pathlib.Path) -> Iterator[tuple[str, int]]:
