@@ -10,6 +10,7 @@ const list = (mta: Mta, filter = '') =>
   mta.api<Api.QueuePage>(`GET /v1/queue?limit=200&filter=${filter}`);
 const total = async (mta: Mta, filter = '') => (await list(mta, filter)).total;
 const states = async (mta: Mta) => (await list(mta)).items.map(({ id, state }) => [id, state]);
+const isList = (url: URL) => url.pathname === '/api/v1/queue' && url.searchParams.has('sort');
 
 /** Changes all that is queued behind the MTA's back. Checksums would show that as damage. */
 async function tamper(mta: Mta, objects: string, items = objects) {
@@ -41,7 +42,6 @@ task(6, async (world) => {
 test('one slow answer does not stop the list', async (world) => {
   const { london, paris, admin } = await world.pair(STILL);
   const otto = await world.signIn(admin, 'otto');
-  const isList = (url: URL) => url.pathname === '/api/v1/queue' && url.searchParams.has('sort');
   await otto.page.route(
     isList,
     async (route) => {
@@ -56,6 +56,18 @@ test('one slow answer does not stop the list', async (world) => {
   await otto.press('g q');
   await otto.sees('No queued messages');
   await london.send(paris.user('Bob'));
+  await otto.sees(otto.row('Bob'));
+});
+
+test('a page whose items have all left is not shown as an empty queue', async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.send(paris.user('Bob'));
+  const json = { ...(await list(london)), items: [] };
+  const otto = await world.signIn(admin, 'otto');
+  await otto.page.route(isList, (route) => route.fulfill({ json }));
+  await otto.press('g q');
+  await otto.sees('The queue is changing too quickly to be listed');
+  await otto.page.unroute(isList);
   await otto.sees(otto.row('Bob'));
 });
 

@@ -122,8 +122,16 @@ function StateTabs({ counts, state }: { counts?: Api.QueuePage['counts']; state?
   return <Tabs label="State" current={state ?? ''} tabs={[tab('', 'All', all), ...tabs]} />;
 }
 
-function Nothing({ narrowed }: { narrowed: boolean }) {
+function Nothing({ narrowed, total }: { narrowed: boolean; total: number }) {
   const queued = live.status.value?.queued;
+  // On a busy MTA, all items that were counted may have left before their rows were read.
+  if (total) {
+    return (
+      <Empty title="The queue is changing too quickly to be listed">
+        The list is reloaded every few seconds.
+      </Empty>
+    );
+  }
   if (!narrowed || !queued) {
     return (
       <Empty title="No queued messages" action={<a href="/track">Track past messages</a>}>
@@ -193,7 +201,7 @@ function List({ open }: { open?: Api.Id }) {
             view={list.view}
             onMore={more}
             total={page.total}
-            empty={<Nothing narrowed={Boolean(filter || state)} />}
+            empty={<Nothing narrowed={Boolean(filter || state)} total={page.total} />}
           />
         )}
       </Loaded>
