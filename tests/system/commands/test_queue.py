@@ -217,6 +217,19 @@ def test_an_empty_list_of_deferred_mail_points_to_queued_mail(full):
     assert mta.run('queue', 'list', '--state', 'deferred')[1] == 'the queue is empty\n'
 
 
+def test_a_page_whose_items_have_all_left_is_not_an_empty_queue(full, tmp_path):
+    mta, *_ = full
+    page = json.dumps({**get(mta, '/v1/queue'), 'items': [], 'next': None})
+    with socket.create_server(str(tmp_path / 's'), family=socket.AF_UNIX) as server, \
+            subprocess.Popen([X400CTL, '--socket', tmp_path / 's', 'queue', 'list'],
+                             stdout=subprocess.PIPE, text=True) as ctl:
+        server.settimeout(HANGS)
+        with server.accept()[0] as connection:
+            connection.recv(4096)
+            connection.sendall(f'HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n{page}'.encode())
+        assert ctl.communicate(timeout=HANGS)[0].startswith('the queue is changing too quickly')
+
+
 def test_a_pipe_gets_the_released_columns_and_states(full):
     mta, *_ = full
     titles, first, *_ = mta.run('queue', 'list')[1].splitlines()
