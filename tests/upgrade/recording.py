@@ -3,6 +3,7 @@
 import json
 import lzma
 import pathlib
+import subprocess
 import tarfile
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -53,8 +54,10 @@ def anonymous(member):
 
 
 def unpack(archive, directory):
-    with tarfile.open(archive) as tar:
-        tar.extractall(directory)
+    """tarfile takes several times as long as tar, and many tests unpack a thousand files."""
+    directory.mkdir(parents=True, exist_ok=True)
+    subprocess.run(['tar', '--extract', '--same-permissions', '--directory', directory],
+                   input=octets(archive), check=True)
 
 
 def compress(file, to):
