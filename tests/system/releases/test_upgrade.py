@@ -297,6 +297,21 @@ def test_a_kept_copy_becomes_one_item_wherever_the_upgrade_is_killed(world):
         assert 0 < bisect.bisect_left(limits, True, key=is_converted_within) < len(limits)
 
 
+@pytest.mark.needs('postgresql')
+def test_the_size_quota_applies_before_the_totals_have_been_added(world):
+    """The lock delays the upgrade of the schema, as the counting of a large database does."""
+    with store.unpacked(world, recording.HERE / '0.8.0/database.dump.xz') as (mta, server, _), \
+            server.transaction('LOCK x400.deliveries IN ROW EXCLUSIVE MODE'):
+        store.wait_ready(mta.start())
+        mta.ctl('add', 'mailbox', 'zoe', 'size-quota=1M')
+        for number in range(10):
+            mta.send('zoe', ['zoe'], str(number), 'x' * 120_000)
+        mta.wait_reports('zoe', 1)
+        assert len(mta.messages('zoe')) == 9
+        assert server.sql("SELECT value FROM x400.meta WHERE name = 'schema'") == '2'
+        mta.stop()
+
+
 @over()
 def test_ruling_records_out_before_parsing_changes_no_result(upgraded):
     random_filters.compare(upgraded[0], 1, 60)
