@@ -27,7 +27,10 @@ static void take_over(const struct control *c, struct problem *m, const struct p
     *m = *old;
     m->id = m->finding.fault = id;
     m->finding.object = strstr(id, "/o=");
-    m->finding.duty = NULL; /* The queue with the old name may have been freed. */
+    /* The queue with the old name may have been freed. If another node owns the new queue, that
+     * node continues the alert, and this node must not report it as resolved. */
+    if (m->finding.duty)
+        m->finding.duty = mta_find_queue(control_mta(c), m->finding.object);
     json_object_set_new(json_incref(m->note), "id", json_string(id));
     if (!txn)
         return;
