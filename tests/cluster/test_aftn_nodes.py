@@ -183,4 +183,4 @@ def test_a_gateway_on_loopback_is_told_of_and_the_advice_helps(cold, tmp_path):
     second.ask('set', 'to G1', f'remote-hosts={HOSTS[first.name]}')
     start_gateway(lab, tmp_path)
     wait_sent(tmp_path, 'STUCK')
-    assert 'loopback' not in second.run('aftn', 'status')[1]
+    wait_for(lambda: 'loopback' not in second.run('aftn', 'status')[1], 'all nodes know', every=0.2)
